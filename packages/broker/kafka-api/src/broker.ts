@@ -49,7 +49,7 @@ export interface BrokerOptions {
   readonly ports: BrokerPorts
 }
 
-/** The broker internals needed to serve clients that do not use a Kafka listener. The same rules apply to them. */
+/** The broker internals for serving clients without a Kafka listener. The usual rules apply to these clients too. */
 export interface BrokerInside {
   readonly dispatcher: Dispatcher
   /** Dispatches the broker's own requests, without ACLs or quotas. */
@@ -89,7 +89,7 @@ export interface KafkaBroker {
   readonly isOutOfDescriptors: boolean
 }
 
-/** Responses that name other brokers as leaders are delayed by this time, so that this broker can notice a crash. */
+/** A response that names other brokers as leaders is delayed this long, so that this broker can notice a crash. */
 const NOTICE_MS = 10
 
 /**

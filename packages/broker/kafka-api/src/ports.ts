@@ -51,7 +51,7 @@ export interface AdminForwarder {
 
 /** Allocates producer ids that are unique in the cluster. */
 export interface ProducerIdAllocator {
-  /** Reserves a block of ids at the controller: `first` … `first` + `count` - 1. */
+  /** Asks the controller to reserve a block of ids, from `first` to `first` + `count` - 1. */
   allocateProducerIds(): Promise<{ readonly first: ProducerId; readonly count: number }>
 }
 
@@ -88,7 +88,7 @@ export interface TransactionVerifier {
 }
 
 /**
- * The groups that this broker coordinates. No method rejects. Topics are identified by name.
+ * Gives access to the groups that this broker coordinates. Its promises never reject. Topics are identified by name.
  *
  * @public The declarations that the compiler emits for `createHandlerPorts` refer to this type.
  */
@@ -112,7 +112,7 @@ export type GroupPort = Pick<
   | 'shareGroups'
 >
 
-/** The transactions that this broker coordinates. No method rejects. */
+/** Gives access to the transactions that this broker coordinates. Its promises never reject. */
 export type TransactionPort = Pick<
   TransactionCoordinator,
   'initProducer' | 'addPartitions' | 'verifyPartitions' | 'endTransaction' | 'describeTransactions' | 'listTransactions'

@@ -28,7 +28,7 @@ export class Mutex {
   }
 }
 
-/** Lets many callers share one run of a task. Each caller waits for a run that starts after its call. */
+/** Lets many callers share one run of a task. A caller never joins a run that has already started. */
 export class Coalesced {
   readonly #work: () => Promise<void>
   #running: Promise<void> | undefined

@@ -1,6 +1,6 @@
 import type { Offset } from '@gregor/base'
 
-/** Thrown for a read outside logStartOffset … logEndOffset. Clients get OFFSET_OUT_OF_RANGE. */
+/** Thrown for a read outside the range from logStartOffset to logEndOffset. Clients get OFFSET_OUT_OF_RANGE. */
 export class OffsetOutOfRangeError extends Error {
   override readonly name = 'OffsetOutOfRangeError'
   readonly offset: Offset
@@ -19,7 +19,7 @@ export class OffsetOutOfRangeError extends Error {
   }
 }
 
-/** A log has damage that no crash could cause. The log is not served until it is re-replicated or repaired. */
+/** Thrown for damage that a crash cannot explain. The log is not served until it is re-replicated or repaired. */
 export class CorruptLogError extends Error {
   override readonly name = 'CorruptLogError'
 }

@@ -3,7 +3,7 @@ import { invariant } from '@gregor/base'
 /** File and directory names match Kafka's, so that its tools can read them. */
 export const CLEAN_SHUTDOWN_FILE = '.kafka_cleanshutdown'
 export const LOCK_FILE = '.lock'
-/** The file on which the OS lock is taken. It is never removed. */
+/** The OS lock is taken on this file. The file is never removed. */
 export const SYSTEM_LOCK_FILE = '.lock.system'
 /** Describes the holder of the lock, for error messages. */
 export const LOCK_HOLDER_FILE = '.lock.holder'
@@ -17,9 +17,9 @@ export const PARTITION_METADATA_FILE = 'partition.metadata'
 export const DAMAGE_FILE = 'damaged.txt'
 /** A subdirectory of a log dir. It holds the directories of the other brokers on this host. */
 export const BROKERS_DIRECTORY = 'brokers'
-/** A file in the metadata log directory. The file lists the log dirs that were used and those that were offline. */
+/** This file lists the log dirs that were used and those that were offline. It is in the metadata log directory. */
 export const DIR_HISTORY_FILE = 'log-dirs-history'
-/** The file in the metadata log directory that LevelDB locks while a process has the metadata log open. */
+/** LevelDB locks this file while a process has the metadata log open. The file is in the metadata log directory. */
 export const METADATA_LOG_LOCK = 'metadata/LOCK'
 
 export const LOG_SUFFIX = '.log'
@@ -35,7 +35,7 @@ export const SNAPSHOT_SUFFIX = '.snapshot'
 export const DELETED_SUFFIX = '.deleted'
 /** The output of an unfinished compaction. */
 export const CLEANED_SUFFIX = '.cleaned'
-/** The output of a finished compaction. It replaces the file that has the same name without this suffix. */
+/** Marks the output of a finished compaction. The file replaces the one that has the same name without this suffix. */
 export const SWAP_SUFFIX = '.swap'
 
 const DELETED_DIRECTORY_SUFFIX = '-delete'
@@ -47,7 +47,7 @@ const PARTITION_DIRECTORY = /^([a-zA-Z0-9._-]+)-(\d{1,10})$/
 const RENAMED_DIRECTORY = /^.+\.[a-zA-Z0-9_-]+-(delete|stray|damaged)$/
 const FUTURE_DIRECTORY = /^(.+-\d{1,10})\.[a-f0-9]{32}-future$/
 const FILE_NAME_MAX = 255
-/** Length of the unique id in the name of a future directory. */
+/** The length of the unique id in the directory name of a future replica. */
 const FUTURE_ID_LENGTH = 32
 
 /** Returns `topic-partition`. The topic name is validated again here because it becomes part of a path. */
@@ -70,17 +70,17 @@ export function deletedDirectory(directory: string, uniqueId: string): string {
   return renamedDirectory(directory, `.${uniqueId}${DELETED_DIRECTORY_SUFFIX}`)
 }
 
-/** The new name of a directory that holds an outdated copy, or the log of an earlier topic with the same name. */
+/** Returns the new name for a directory that holds an outdated copy or the log of an earlier topic of that name. */
 export function strayDirectory(directory: string, uniqueId: string): string {
   return renamedDirectory(directory, `.${uniqueId}${STRAY_DIRECTORY_SUFFIX}`)
 }
 
-/** The new name of a directory whose log is damaged. The directory is kept until an operator removes it. */
+/** Returns the new name for a damaged log's directory. The directory is kept until an operator removes it. */
 export function damagedDirectory(directory: string, uniqueId: string): string {
   return renamedDirectory(directory, `.${uniqueId}${DAMAGED_DIRECTORY_SUFFIX}`)
 }
 
-/** The directory that a log is copied into during a move to another log dir. `uniqueId` is 32 hex digits. */
+/** Returns the name of the target directory for a move to another log dir. `uniqueId` is 32 hex digits. */
 export function futureDirectory(directory: string, uniqueId: string): string {
   return `${directory}.${uniqueId}${FUTURE_DIRECTORY_SUFFIX}`
 }

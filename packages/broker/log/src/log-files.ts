@@ -49,7 +49,7 @@ export class LogFiles {
     })
   }
 
-  /** Like `exclusively`, but retries during a shortage. Between attempts, retention or a deletion may free space. */
+  /** Like `exclusively`, but retries during a shortage. Retention or a deletion may free space between attempts. */
   async repeatedly(work: () => Promise<void>): Promise<void> {
     try {
       await this.#services.repeat(this.#state.directory, () => this.exclusively(work, { repeatable: true }))

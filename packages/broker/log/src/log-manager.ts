@@ -69,7 +69,7 @@ class FileLogManager implements LogManager {
   readonly #history: OpenedLogDirs['history']
   readonly #gone: OpenedLogDirs['gone']
   readonly #logs = new Map<TopicId, Map<PartitionIndex, FilePartitionLog>>()
-  /** The directory name of each partition, open or not, across all log dirs. */
+  /** The directory name of every partition in all log dirs, whether or not the partition is open. */
   readonly #names = new Map<string, string>()
   readonly #opening = new Map<string, Promise<PartitionLog>>()
   readonly #loads = new KeyedSemaphore<LogDir>(LOG_CONCURRENCY)
@@ -240,7 +240,7 @@ class FileLogManager implements LogManager {
     return log
   }
 
-  /** Lets a log start out empty if an operator removed its directory. Reports an error in case that was a mistake. */
+  /** Lets a log start out empty if an operator removed its directory. Logs an error, since that may be a mistake. */
   async #forgetMissing(name: string, isNew: boolean): Promise<void> {
     for (const dir of this.#dirs.slice()) {
       const endOffset = await dir.forgetMissing(name)
@@ -275,7 +275,7 @@ class FileLogManager implements LogManager {
     return { dir, state, missedSome: this.#history.missed(dir.path) }
   }
 
-  /** Keeps one copy of a log and sets the others aside. Several copies can exist after a log dir comes back online. */
+  /** Keeps one copy of a log and renames the others. Several copies can exist after a log dir comes back online. */
   async #keepOne(places: readonly LogDir[], log: LogToOpen): Promise<Copy> {
     const { services, background } = this.#context
     const copies: Copy[] = []
@@ -324,7 +324,7 @@ class FileLogManager implements LogManager {
   #dirsOf(topicId: TopicId, partition: PartitionIndex): { readonly dir: LogDir; readonly name: string }[] {
     const name = this.#names.get(keyOf(topicId, partition))
     if (name === undefined) return []
-    // The directory may belong to a newer topic of the same name by now.
+    // By now, the directory may belong to a newer topic with the same name.
     return this.#dirs.filter((dir) => dir.topicIdOf(name) === topicId).map((dir) => ({ dir, name }))
   }
 

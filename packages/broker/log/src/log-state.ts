@@ -55,7 +55,7 @@ export interface LogState {
   readonly identity: LogIdentity
   /** This path changes when the log is moved to another log dir. */
   directory: string
-  /** True once `partition.metadata` is synced. It is written first, so a recreated topic cannot inherit the records. */
+  /** True once `partition.metadata` is synced. Writing it first keeps a recreated topic from inheriting records. */
   identified: boolean
   diskSpace: DiskSpace
   config: LogConfig
@@ -84,9 +84,9 @@ export interface LogState {
   markOffset: number
   /** Requests a recovery mark at the next flush, regardless of the bytes written since the last mark. */
   markRequested: boolean
-  /** File positions at which sequential readers will continue, by offset. */
+  /** Maps an offset to the file position at which a sequential reader will continue. */
   readonly readAhead: SparseMap<Offset, { readonly segment: Segment; readonly position: number }>
-  /** The monotonic time of the last read from the files on behalf of a consumer or follower. */
+  /** The monotonic time when the files were last read for a consumer or follower. */
   fileReadMs: number
   /** True if the last append copied records from the leader. */
   isFollowing: boolean

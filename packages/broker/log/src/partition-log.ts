@@ -93,9 +93,9 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   /** Changes when the log moves to another log dir. */
   #host: LogHost
   readonly #files: LogFiles
-  /** Created only when there is something to compact, which most logs never have. */
+  /** Created only when there is something to compact. Most logs never need it. */
   #compaction: LogCompaction | undefined
-  /** True if the log is in the cleaner checkpoint. That entry keeps crash recovery from mistaking gaps for damage. */
+  /** True if the log has a cleaner checkpoint entry. The entry stops crash recovery from treating gaps as damage. */
   #hasSavedGaps: boolean
   #listener: ((log: PartitionLog, progress: LogProgress) => void) | undefined
   #announcedOffset: Offset
@@ -237,8 +237,8 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
 
   /**
    * Checks a gap in a log that this broker never compacted. If the files are inconsistent, the gap indicates damage,
-   * such as a wrong base offset. Otherwise Kafka or another replica compacted the log, and followers must accept the
-   * gap in order to catch up.
+   * such as a wrong base offset. If they are consistent, Kafka or another replica compacted the log, and followers must
+   * accept the gap in order to catch up.
    */
   async #checkGaps(from: Offset, { records }: LogRead): Promise<void> {
     const gap = firstGap(records, from)
@@ -277,7 +277,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
       if (options.withAborted !== true) return read
       return { ...read, aborted: await abortedBetween(this.#state, this.#services, from, read.nextOffset) }
     } finally {
-      // If retention removed the file during the read, report the offset as out of range, whatever the error was.
+      // If retention removed the file during the read, report any error as "offset out of range".
       this.#checkRange(from)
     }
   }
@@ -388,7 +388,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     })
   }
 
-  /** Created on each access, so that non-tiered logs have no overhead. */
+  /** The object is created on each access, so that non-tiered logs have no overhead. */
   get tier(): TieredLog {
     const [state, services] = [this.#state, this.#services]
     const saveCheckpoints = (): Promise<void> => this.#host.saveCheckpoints()
@@ -643,7 +643,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     this.#listener?.(this, 'flushed')
   }
 
-  /** Fails the log immediately when its log dir fails, even during file operations. Nothing more is written. */
+  /** Fails the log as soon as its log dir fails, even if file operations are in progress. Nothing more is written. */
   takeOffline(failure: LogDirOfflineError): void {
     this.#state.failure ??= failure
     void this.#release()

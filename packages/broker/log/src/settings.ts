@@ -53,7 +53,7 @@ export interface LogManagerOptions extends LogManagerConfig, CleanerSettings {
   readonly openCompactionPass?: OpenCompactionPass
   /** Prefetches log directories before the logs are opened. By default each file is read on demand. */
   readonly directorySurvey?: DirectorySurvey
-  /** The delay before the first scrub. It is also the pause between scrubs. */
+  /** The delay before the first scrub, and also between scrubs. */
   readonly scrubDelayMs?: number
   readonly scrubPauseMs?: number
 }

@@ -38,9 +38,9 @@ export interface AppendRefusal {
   /** The records that caused the error, where known. */
   readonly recordErrors?: readonly RecordError[]
   /**
-   * Set if the batch must first be prepared with these rules (`prepareBatch` in the protocol package), and doing so
-   * here would block the event loop for too long. The batch itself is not invalid. Append the prepared batch with
-   * `preparedFor`.
+   * Set if the batch must first be prepared with these rules (`prepareBatch` in the protocol package), and preparing it
+   * here would block the event loop for too long. This does not mean that the batch is invalid. Pass `preparedFor` when
+   * appending the prepared batch.
    */
   readonly rules?: BatchRules
 }
@@ -48,9 +48,9 @@ export interface AppendRefusal {
 export interface AppendedBatch {
   readonly baseOffset: Offset
   readonly lastOffset: Offset
-  /** -1 unless the topic stamps LogAppendTime. */
+  /** The value is -1 unless the topic uses LogAppendTime. */
   readonly logAppendTimeMs: TimestampMs
-  /** True if the producer resent one of its last five batches, in which case nothing was appended. */
+  /** True if the batch is a retry of one of the producer's last five batches. In that case, nothing was appended. */
   readonly duplicate: boolean
 }
 
@@ -82,7 +82,7 @@ export interface LeaderAppendOptions {
   readonly origin: 'client' | 'coordinator'
   /** The config of the log for which the batch was prepared. */
   readonly preparedFor?: LogConfig | undefined
-  /** The `guard` that was read before the transaction was verified. Undefined if the batch needs no verification. */
+  /** The value that `guard` had before the transaction was verified. Undefined if the batch needs no verification. */
   readonly transactionGuard?: Offset | undefined
   /** The transaction.version of the end markers, or of the client's transaction (KIP-890). Defaults to 0. */
   readonly transactionVersion?: number | undefined
@@ -145,7 +145,7 @@ export interface PartitionLog {
   readonly logEndOffset: Offset
   /** All records below this offset are durable. */
   readonly flushedOffset: Offset
-  /** Set by replication and saved in a checkpoint. Retention and compaction never go beyond it. */
+  /** Replication sets the high watermark, and a checkpoint stores it. Retention and compaction never go beyond it. */
   readonly highWatermark: Offset
   /**
    * The first offset of the oldest undecided transaction. A transaction is undecided until its end marker is below the
@@ -158,7 +158,7 @@ export interface PartitionLog {
   readonly sizeBytes: number
   /** Whether the log's disk has space for more records. */
   readonly room: DiskSpaceState
-  /** Set if the disk failed, or the log is damaged (CorruptLogError) or closed. Appends are then rejected. */
+  /** Set after a disk failure, damage (CorruptLogError) or a close. The log then rejects appends. */
   readonly failure: Error | undefined
 
   /**
@@ -204,7 +204,7 @@ export interface PartitionLog {
   /** The first known epoch above `epoch`, and its start offset. */
   nextEpoch(epoch: LeaderEpoch): { readonly epoch: LeaderEpoch; readonly startOffset: Offset } | undefined
   epochForOffset(offset: Offset): LeaderEpoch
-  /** Stores logEndOffset as the start of `epoch`, so that the epoch is known even if it has no records (KIP-279). */
+  /** Stores logEndOffset as the start of `epoch`, so that even an epoch with no records is known (KIP-279). */
   startEpoch(epoch: LeaderEpoch): void
 
   /** Finds the first local record at or after the timestamp, or undefined if there is none below `upTo`. */
@@ -231,11 +231,11 @@ export interface PartitionLog {
   truncateTo(offset: Offset): Promise<void>
   /** Removes all records and restarts the log at `offset`. Used when the leader has no older records. */
   resetTo(offset: Offset): Promise<void>
-  /** Advances the log start offset, for DeleteRecords or to follow the leader. Resolves when the change is durable. */
+  /** Advances the log start offset, after DeleteRecords or to match the leader. Resolves when the change is durable. */
   setLogStartOffset(offset: Offset): Promise<void>
   setConfig(config: LogConfig): void
 
-  /** Sets the log's single listener, which belongs to replication. See `LogProgress` for the events. */
+  /** Sets the log's only listener. Replication uses it. See `LogProgress` for the events. */
   onProgress(listener: (log: PartitionLog, progress: LogProgress) => void): void
   /** Applies retention once. Resolves with the number of bytes removed. */
   applyRetention(): Promise<number>
@@ -296,9 +296,9 @@ export interface LogManager {
   /** Whether any log dir is still online. */
   readonly usable: boolean
   /**
-   * Opens or creates a log, and recovers it after an unclean shutdown. Rejects with a LogDirOfflineError while an
-   * offline log dir may hold the log or a newer copy of it. `isNew` skips that check. Set it only if nothing relies on
-   * records that this broker may previously have stored for the partition.
+   * Opens or creates a log. Recovers it after an unclean shutdown. Rejects with a LogDirOfflineError if an offline log
+   * dir may hold the log or a newer copy of it. `isNew` skips that check. Set it only if nothing relies on records that
+   * this broker may previously have stored for the partition.
    */
   open(identity: LogIdentity, config: LogConfig, options?: { readonly isNew?: boolean }): Promise<PartitionLog>
   get(topicId: TopicId, partition: PartitionIndex): PartitionLog | undefined
@@ -307,11 +307,11 @@ export interface LogManager {
   /** Removes a directory listed in `foundUnwritten` if it is empty. Do not open the log concurrently. */
   removeUnwritten(name: string): Promise<void>
   /**
-   * Sets a damaged log aside: its directory is renamed and kept for an operator, and `open` creates an empty log.
-   * Resolves with the new path, or undefined if there is no such log.
+   * Renames a damaged log's directory and keeps it for an operator. `open` then creates an empty log. Resolves with the
+   * new path, or with undefined if there is no such log.
    */
   setAsideDamaged(topicId: TopicId, partition: PartitionIndex): Promise<string | undefined>
-  /** Like `setAsideDamaged`, for an intact log whose partition is not assigned to this broker. */
+  /** Like `setAsideDamaged`, but for an intact log whose partition is not assigned to this broker. */
   setAsideStray(topicId: TopicId, partition: PartitionIndex): Promise<string | undefined>
   /** Describes every log dir, in the order of `log.dirs`. */
   describeDirs(): Promise<LogDirDescription[]>
@@ -324,9 +324,9 @@ export interface LogManager {
   /** Whether all log dirs are cordoned, which leaves no dir for new logs. */
   readonly isCordoned: boolean
   configureDirs(settings: LogDirSettings): void
-  /** Takes a log dir and all its logs offline because another component got an error in that dir. */
+  /** Takes a log dir and all its logs offline. Called when another component gets an error in that dir. */
   failDir(path: string, cause: Error): void
   configureCleaner(settings: CleanerSettings): void
-  /** Flushes and closes all logs, and writes the checkpoints and the clean-shutdown marker with the broker epoch. */
+  /** Flushes and closes all logs. Writes the checkpoints and a clean-shutdown marker that contains the broker epoch. */
   close(options?: { readonly brokerEpoch?: number }): Promise<void>
 }

@@ -7,8 +7,8 @@ import { RecordedLog } from './support/recorded-log.ts'
 import { ManualTime } from '../../../../test/support/manual-time.ts'
 
 /*
- * Tests specific states that crashes and bad disks leave behind. docs/internals/testing.md lists the other crash
- * suites.
+ * Tests recovery from specific states that result from crashes and bad disks. See docs/internals/testing.md for the
+ * other crash suites.
  */
 
 const directory = '/data/orders-0'
@@ -220,7 +220,7 @@ describe('segments', () => {
       Buffer.concat([whole, batchOf(['far'], { baseOffset: 2 ** 33 }), whole.subarray(0, 61)])
     )
     const log = await reopen(disk)
-    // A batch with such a distant offset was never appended, so it must be the remains of a torn write.
+    // No batch was ever appended at such a distant offset, so this must be left over from a torn write.
     expect(log.logEndOffset).toBe(79)
   })
 })

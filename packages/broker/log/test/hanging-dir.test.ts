@@ -78,7 +78,7 @@ test('a hanging log dir occupies only a few threads, and logs in other dirs keep
 
 /** This is more than the number of logs that can be flushed, checked or closed concurrently. */
 const LOGS_PER_DIR = 20
-/** This is more than the number of logs that can be opened or deleted concurrently. */
+/** This exceeds the number of logs that can be opened or deleted concurrently. */
 const MANY_LOGS_PER_DIR = 70
 
 interface Bench {
@@ -87,7 +87,10 @@ interface Bench {
   readonly logs: LogManager
 }
 
-/** A task on one log. It is finished when its promise resolves. Background work is finished when `isDone` is true. */
+/**
+ * A task on one log. A normal task is finished when its promise resolves. A background task is finished when `isDone`
+ * is true.
+ */
 interface Work {
   readonly logsPerDir?: number
   readonly begin: (log: PartitionLog, bench: Bench) => unknown

@@ -164,7 +164,7 @@ describe('journal files', () => {
     expect((await survivor.list('/data')).filter((name) => name.includes('journal'))).toEqual([])
   })
 
-  /** Whether older blocks follow the current blocks in the newest file. */
+  /** Whether the newest file still has old blocks after its current blocks. */
   async function isWrittenOver(disk: FileSystem): Promise<boolean> {
     const content = await disk.readFile(`/data/${(await disk.list('/data')).findLast(isJournal)!}`)
     const magics = Array.from(content.toString('latin1').matchAll(/GRJ1/g), ({ index }) => index)

@@ -35,7 +35,7 @@ class Dirs {
     options: Partial<LogManagerOptions> = {}
   ): Promise<Dirs> {
     const dirs = new Dirs(disk)
-    // A log dir that is found empty counts as lost.
+    // The broker treats an empty log dir as lost.
     for (const directory of directories) {
       await disk.makeDirectory(directory)
       await disk.replaceFile(`${directory}/meta.properties`, 'version=1')

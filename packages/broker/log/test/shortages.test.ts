@@ -145,7 +145,7 @@ describe('a temporary resource shortage', () => {
 })
 
 describe('a sync that fails on a full disk', () => {
-  /** The ways in which a log can end up with data that is written but not synced. */
+  /** The ways in which a log can end up with unsynced data in its files. */
   const ways: readonly (readonly [string, Partial<LogManagerOptions>, Partial<LogConfig>])[] = [
     ['from memory', {}, {}],
     ['from its file once it is no longer in memory', { cacheBytesMaxPerLog: 0 }, { 'flush.before.ack': false }],

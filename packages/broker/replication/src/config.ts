@@ -17,7 +17,7 @@ export function selectsByRack(config: Pick<BrokerConfigValues, 'replica.selector
   return config['replica.selector.class'] === rackAwareSelector
 }
 
-/** Replication limits and timeouts that are not configurable. */
+/** Replication limits and timeouts. None of them is configurable. */
 export interface ReplicationLimits {
   /** The limit on unacknowledged bytes. All followers share it evenly. It counts towards `gregor.memory.max.bytes`. */
   readonly streamsWindowBytes: number
@@ -51,11 +51,11 @@ export interface ReplicationLimits {
   /** Initial and maximum backoff before a follower reopens a broken stream. */
   readonly reconnectMsMin: number
   readonly reconnectMsMax: number
-  /** Backoff before a follower retries a failed partition on a stream that is still working. */
+  /** How long a follower waits before it retries a failed partition, if the stream itself is still working. */
   readonly followRetryMs: number
   /** If an ISR member has had no stream for this long, it stops counting towards min.insync.replicas for new writes. */
   readonly reachGraceMs: number
-  /** Backoff before an ISR change is retried, if the controller rejected it or did not respond. */
+  /** How long to wait before retrying an ISR change that the controller rejected or did not respond to. */
   readonly isrRetryMs: number
 }
 

@@ -9,7 +9,7 @@ import type { ControllerContact, OwnRegistration } from './ports.ts'
 import type { ColdRecordsOf, TierRemainsOf } from './requests/cold-records.ts'
 import type { ReplicationThrottles } from './throttle/replication-throttles.ts'
 
-/** A larger batch needs a memory reservation before it is read from a file. This limits concurrent reads. */
+/** Memory must be reserved before a batch above this size is read from a file. This limits concurrent reads. */
 export const LARGE_BATCH_BYTES = 4 * 1024 * 1024
 
 export interface ReplicationContext {
@@ -27,11 +27,11 @@ export interface ReplicationContext {
   readonly detector: FailureDetector
   readonly image: MetadataImage
   readonly brokers: BrokerDirectory
-  /** Like `brokers`, but a follower is active only if it is in `contacts`. Other followers could not stay in sync. */
+  /** Like `brokers`, but only followers in `contacts` count as active. The others would not be able to stay in sync. */
   readonly connectedBrokers: BrokerDirectory
   readonly contacts: FollowerContacts
   readonly controller: ControllerContact
-  /** Limits reads for followers to one large batch at a time in each log dir. */
+  /** Allows only one large batch at a time to be read for followers from each log dir. */
   readonly largeReads: KeyedSemaphore<string>
   readonly throttles: ReplicationThrottles
 }

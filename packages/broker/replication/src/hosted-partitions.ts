@@ -80,7 +80,7 @@ export class HostedPartitions {
     this.#closed = true
   }
 
-  /** Finds a partition that this broker leads in the client's current leader epoch. An epoch of -1 skips that check. */
+  /** Finds a partition that this broker leads, and checks the client's leader epoch. An epoch of -1 skips the check. */
   findLed(topicId: TopicId, index: PartitionIndex, currentLeaderEpoch: LeaderEpoch): Led | NotLed {
     const partition = this.get(topicId, index)
     if (partition === undefined || this.#closed) return this.#notHosted(topicId, index)
@@ -114,7 +114,7 @@ export class HostedPartitions {
     return { ok: true, log: partition.log }
   }
 
-  /** Reserves the sequence of a rejected batch for the client's retry. A leader change cancels the reservation. */
+  /** Reserves a rejected batch's sequence number until the client retries. A leader change cancels the reservation. */
   postpone({ topicId, partition, records }: AppendEntry): void {
     this.get(topicId, partition)?.log?.postpone(records)
   }
@@ -124,7 +124,7 @@ export class HostedPartitions {
     return { ok: false, errorCode, leaderHint: this.hint(topicId, index) }
   }
 
-  /** Returns the leader from the metadata, for a client that contacted the wrong broker. */
+  /** Looks up the leader in the metadata, to redirect a client that contacted the wrong broker. */
   hint(topicId: TopicId, partition: PartitionIndex): LeaderHint | undefined {
     const known = this.#image.partition(topicId, partition)
     if (known === undefined || known.leader === NO_BROKER || known.leader === this.#self) return undefined
@@ -133,7 +133,7 @@ export class HostedPartitions {
 
   /** Returns this broker's role, or an error code if the client's leader epoch is older or newer (KIP-320). */
   #roleIn(partition: Partition, currentLeaderEpoch: LeaderEpoch): Exclude<PartitionRole, { kind: 'offline' }> | number {
-    // Take the role immediately, because clients back off for a long time if the expected leader returns an error.
+    // Take the role immediately. Clients back off for a long time if they get an error from the expected leader.
     partition.takeRoleNow()
     const { role } = partition.state
     if (role.kind === 'offline') return ErrorCode.KAFKA_STORAGE_ERROR

@@ -15,7 +15,7 @@ export interface LivenessOptions {
   readonly onSilence: (silentMs: number) => void
 }
 
-/** Sends heartbeats on an idle stream, and reports a silent peer. The checks of all streams run at the same time. */
+/** Sends heartbeats on an idle stream and reports a peer that has gone silent. All streams are checked together. */
 export class Liveness {
   readonly #options: LivenessOptions
   #heardMs: number
@@ -54,14 +54,14 @@ export class Liveness {
   #tick(): void {
     const { clock, scheduler, heartbeatMs, sendHeartbeat } = this.#options
     const nowMs = clock.monotonicMs()
-    // This process could not read anything during the stall, so messages from that period may still be queued.
+    // This process could not read anything while it was stalled, so messages from that period may still be queued.
     const stalledMs = nowMs - this.#tickedMs - 2 * heartbeatMs
     if (stalledMs > 0) this.#heardMs = Math.min(nowMs, this.#heardMs + stalledMs)
     this.#tickedMs = nowMs
     this.#timer = this.#arm()
-    // Messages that have already arrived are read before the deferred check.
+    // Defer the check, so that messages that have already arrived are read first.
     if (this.#isSilent(nowMs)) scheduler.defer(() => this.#giveUpIfSilent())
-    // Use half the interval, since the checks are not exactly one interval apart.
+    // Use half the interval, because the time between checks varies.
     if (nowMs - this.#sentMs >= heartbeatMs / 2) sendHeartbeat()
   }
 

@@ -36,7 +36,7 @@ export interface FollowerSession {
   wake(): void
   /** Called when the high watermark is the only change. The update may wait briefly to be piggybacked on records. */
   wakeForHighWatermark(): void
-  /** Called when the leadership that the session belongs to has ended. */
+  /** Called when the leadership term of this session has ended. */
   end(): void
 }
 
@@ -45,24 +45,24 @@ export interface ReplicaFetcher {
   follow(partition: Partition): void
   unfollow(partition: Partition): void
   acknowledge(partition: Partition): void
-  /** Whether the leader has verified that this replica's log matches the leader's, and is pushing new records. */
+  /** Whether the leader has verified this replica's log and is now pushing new records to it. */
   isFollowing(partition: Partition): boolean
 }
 
-/** A fetch that waits for records of the partition. */
+/** A fetch that is waiting for new records in the partition. */
 export interface FetchWatcher {
   /** Called when there may be more to read. */
   moved(partition: Partition): void
-  /** Called when this broker has left the role that it had when the fetch started waiting. */
+  /** Called if this broker's role changes while the fetch is waiting. */
   lost(): void
 }
 
 /** Opens the log of a partition, and decides when the partition takes its next role. */
 export interface PartitionHost {
   logFailed(partition: Partition, failure: Error): void
-  /** Called when a log operation has finished, since the next role may have been waiting for it. */
+  /** Called when a log operation has finished. A role change may have been waiting for the operation. */
   logFreed(partition: Partition): void
-  /** Called when a request needs the partition, which may still be queued to take its role. */
+  /** Called when a request needs the partition. The partition's role change may still be queued. */
   takeRoleNow(partition: Partition): void
 }
 
@@ -82,7 +82,7 @@ export interface LeaderAppend {
   readonly preparedFor: LogConfig | undefined
 }
 
-/** A replica on this broker. It manages its role, appends and the ISR. No other code moves the high watermark. */
+/** Manages the role, the appends and the ISR of a replica on this broker. Only this class moves the high watermark. */
 export class Partition {
   readonly #ports: PartitionPorts
   readonly identity: LogIdentity
@@ -103,11 +103,11 @@ export class Partition {
    * - False for a replica that predates this process, because its records may be in an offline log dir.
    */
   isNew: boolean
-  /** Bytes appended as leader since this process started hosting the partition. */
+  /** The bytes that this broker has appended as leader since the process started hosting the partition. */
   appendedBytes = 0
-  /** On the leader, the first epoch of its uninterrupted leadership. */
+  /** The epoch since which this broker has been the leader without interruption. Only meaningful on the leader. */
   leadingSinceEpoch = 0
-  /** The partition was deleted, or its replica moved to another broker. */
+  /** True if the partition was deleted or its replica was moved to another broker. */
   removed = false
   /** The sessions through which the leader pushes records to its followers. */
   readonly sessions = new SparseMap<BrokerId, FollowerSession>()
@@ -166,7 +166,7 @@ export class Partition {
     return this.log
   }
 
-  /** The end of the locally durable records. If flush.before.ack is off, records count as durable once appended. */
+  /** The end offset of the locally durable records. If flush.before.ack is off, all records count as durable. */
   get durableOffset(): Offset {
     return this.settings['flush.before.ack'] ? this.openLog.flushedOffset : this.openLog.logEndOffset
   }
@@ -194,8 +194,8 @@ export class Partition {
   }
 
   /**
-   * Continues as leader in the next epoch. No other broker has led in between, so the log is unchanged and pending
-   * requests keep waiting. This keeps requests from failing when a reassignment ends.
+   * Continues as leader in the next epoch. No other broker was the leader in between, so the log is unchanged and
+   * pending requests stay pending. This prevents requests from failing when a reassignment ends.
    */
   continueLeading(): void {
     const { role } = this.state
@@ -262,7 +262,7 @@ export class Partition {
       transactionGuard: entry.transactionGuard,
       transactionVersion: entry.transactionVersion
     })
-    // Hand over only if no follower lags, so that the next leader also has the records acknowledged with acks=1.
+    // Hand over leadership only if no follower is lagging. The next leader then has all acks=1 records too.
     if (!appended.ok && log.room !== 'enough' && !this.hasLaggingFollowers) this.#handOver()
     if (!appended.ok || appended.value.duplicate) return appended
     this.appendedBytes += entry.records.length
@@ -272,7 +272,7 @@ export class Partition {
     return appended
   }
 
-  /** Appends pushed records and adopts the leader's high watermark. The logs must be known to match. (B12, P11) */
+  /** Appends pushed records and adopts the leader's high watermark. Verify first that the logs match. (B12, P11) */
   appendAsFollower(
     records: Buffer | undefined,
     leaderHighWatermark: number,
@@ -300,7 +300,7 @@ export class Partition {
     })
   }
 
-  /** Adopts the leader's tier end offset, but never goes beyond the records that this replica has. */
+  /** Adopts the leader's tier end offset, capped at the end of this replica's records. */
   learnTierEndOffset(leaderTierEndOffset: number): void {
     const log = this.openLog
     const offset = Offset(Math.min(leaderTierEndOffset, log.highWatermark))
@@ -309,7 +309,7 @@ export class Partition {
 
   // --- consumers
 
-  /** Whether this follower will soon have all committed records. If not, only the leader knows whether more exist. */
+  /** Whether this follower will soon have all committed records. If not, only the leader knows where they end. */
   get keepsUp(): boolean {
     return this.metadata.isr.includes(this.state.self) && this.#ports.fetcher.isFollowing(this)
   }
@@ -356,12 +356,12 @@ export class Partition {
     if (role.kind === 'follower') return this.#ports.fetcher.acknowledge(this)
     if (role.kind !== 'leader') return
     if (progress !== 'start') return this.#durableMoved()
-    // The log start offset or the tier end offset has advanced, so send it to the followers.
+    // Notify the followers that the log start offset or the tier end offset has advanced.
     for (const session of this.sessions.values()) session.wake()
     this.completeDeletions()
   }
 
-  /** Hands over leadership if records are stuck on a full disk. Other replicas have them and can commit them. */
+  /** Hands over leadership if a full disk keeps records from being committed. The other replicas can commit them. */
   #diskSpaceChanged(log: PartitionLog): void {
     if (this.state.role.kind === 'follower') this.#ports.fetcher.acknowledge(this)
     if (log.room === 'full' && this.committed.size + this.flushed.size > 0) this.#handOver()
@@ -397,7 +397,7 @@ export class Partition {
     this.sessions.get(follower)?.wake()
   }
 
-  /** A follower that has no disk space blocks the other replicas until it leaves the ISR. */
+  /** A follower that has run out of disk space holds up the other replicas until it leaves the ISR. */
   followerIsLowOnSpace(): void {
     if (this.hasLaggingFollowers) this.maybeShrinkIsr()
   }
@@ -450,7 +450,7 @@ export class Partition {
     return `${this.name}: the in-sync replicas [${lost.join(', ')}] are not connected, and no controller is reachable to remove them from the ISR`
   }
 
-  /** Whether another broker may have taken over as leader without this broker's knowledge. Set only on a leader. */
+  /** Whether another broker may have become leader without this broker noticing. Undefined on a follower. */
   get isolation(): Isolation | undefined {
     return isolationOf(this.#ports.context, this)
   }
@@ -473,7 +473,7 @@ export class Partition {
     if (leader === undefined) return
     if (leader.expireJoins(this.#position().nowMs)) this.#ports.isrChecks.checkSoon(this)
     this.advanceHighWatermark()
-    // Completing a request may have ended the leadership.
+    // This broker may have stopped being the leader while a request was completing.
     if (leader !== this.leader) return
     this.#continueWithoutLost(leader)
     this.maybeShrinkIsr()
@@ -541,7 +541,7 @@ export class Partition {
     alterPartition.submit(new IsrUpdate(context, this, { leader, proposal }))
   }
 
-  /** Once a proposal is decided, the high watermark stops waiting for followers that left or were not added. */
+  /** After a proposal is decided, the high watermark no longer waits for removed or rejected followers. */
   isrDecided(result: 'applied' | 'refused'): void {
     this.advanceHighWatermark()
     // Another follower may have caught up in the meantime.

@@ -10,7 +10,7 @@ import type {
   PeerStream
 } from '@gregor/rpc'
 
-/** Decides ISR changes. In a broker, this is the controller client. */
+/** Approves or rejects ISR changes. In a broker, the controller client implements this interface. */
 export interface IsrAuthority {
   /** Resolves with one outcome per change. Rejects if no response arrives; the changes may still have been applied. */
   alterPartition(changes: readonly IsrChange[]): Promise<readonly IsrChangeOutcome[]>
@@ -18,13 +18,13 @@ export interface IsrAuthority {
 
 /** Tracks whether the active controller responds to this broker. */
 export interface ControllerContact {
-  /** The monotonic time since which a heartbeat or registration has been waiting for a response, if one is waiting. */
+  /** The monotonic time at which a heartbeat or registration began to wait for a response, if one is waiting. */
   silentSinceMs(): number | undefined
   /** Sends a heartbeat now. */
   probe(): void
 }
 
-/** Runs the protocol package's `prepareBatch` off the event loop. A rejection never means that the batch is invalid. */
+/** Runs the protocol package's `prepareBatch` off the event loop. If the promise rejects, the batch is not at fault. */
 export type PrepareBatch = (batch: Buffer, rules: BatchRules) => Promise<Result<Buffer, RecordsFault>>
 
 /** The follower's end of a Follow stream. */

@@ -167,7 +167,7 @@ export class ReplicaManager implements Replicas {
     this.#metadata.start()
   }
 
-  /** True when this broker is serving every partition that it should lead and has finished opening all logs. */
+  /** True when this broker has opened all its logs and is serving every partition that it should lead. */
   get settled(): boolean {
     return this.#lifecycle.settled
   }

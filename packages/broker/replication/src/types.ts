@@ -24,14 +24,14 @@ export interface AppendEntry {
   readonly partition: PartitionIndex
   /** One or more record batches. The log takes ownership of the buffer and writes the offsets and epoch into it. */
   readonly records: Buffer
-  /** For a transactional batch, the guard with which it was verified (see `ProducerTransaction` in the log package). */
+  /** The guard that was used to verify a transactional batch (see `ProducerTransaction` in the log package). */
   readonly transactionGuard?: Offset | undefined
   /** The transaction.version of an end marker or of the first batch of a transaction (KIP-890). Defaults to 0. */
   readonly transactionVersion?: number | undefined
 }
 
 export interface AppendRequest {
-  /** -1 waits for all in-sync replicas, 1 for the leader only, and 0 expects no response. */
+  /** Use -1 to wait for all in-sync replicas, 1 to wait only for the leader, or 0 for no response. */
   readonly acks: -1 | 0 | 1
   readonly timeoutMs: number
   readonly origin: 'client' | 'coordinator'
@@ -56,7 +56,7 @@ export interface FetchEntry {
   readonly partition: PartitionIndex
   readonly fetchOffset: Offset
   readonly maxBytes: number
-  /** -1 if the client does not know the epoch. Fenced or unknown epochs are rejected (KIP-320). */
+  /** The value is -1 if the client does not know the epoch. Fenced or unknown epochs are rejected (KIP-320). */
   readonly currentLeaderEpoch: LeaderEpoch
   /** The leader uses this epoch to detect divergence (KIP-595). A value of -1 skips the check. */
   readonly lastFetchedEpoch: LeaderEpoch
@@ -64,7 +64,7 @@ export interface FetchEntry {
 
 /** Memory for the records of one fetch. It is requested once, before the first read. */
 export interface FetchMemory {
-  /** Returns how many bytes may be read now, from 0 to `wantedBytes`. `atLeastBytes` are known to be readable. */
+  /** Returns how many bytes may be read now, from 0 to `wantedBytes`. The log has at least `atLeastBytes` to read. */
   tryTake(atLeastBytes: number, wantedBytes: number): number
   /**
    * Use this after `tryTake` has returned 0. Calls `granted` once memory is available, or with 0 on timeout. The
@@ -90,7 +90,7 @@ export interface FetchRequest {
   readonly entries: readonly FetchEntry[]
   /** If undefined, only leaders serve the fetch. */
   readonly followerReads?: FollowerReads | undefined
-  /** If false, tiered records are requested but not awaited beyond `maxWaitMs`. */
+  /** If false, the fetch requests tiered records but does not wait for them longer than `maxWaitMs`. */
   readonly waitsForTier?: boolean | undefined
   /** Set by readers that decode records. A damaged batch then fails the log, so that another replica takes over. */
   readonly checkCrc?: boolean | undefined
@@ -143,7 +143,7 @@ export interface ListOffsetOutcome {
 export interface DeleteRecordsEntry {
   readonly topicId: TopicId
   readonly partition: PartitionIndex
-  /** Records below this offset are deleted. -1 means the high watermark. */
+  /** Records below this offset are deleted. The value -1 means the high watermark. */
   readonly offset: number
 }
 
@@ -160,8 +160,8 @@ export interface EpochEndOutcome {
 }
 
 /**
- * Describes the way in which a leader has lost contact with both the controller and an electable replica. Such a leader
- * may have been replaced without knowing it.
+ * Describes how a leader lost contact with the controller and with an electable replica. Such a leader may have been
+ * replaced without knowing it.
  *
  * - 'cut-off': messages are being dropped, so the other nodes are probably running.
  * - 'alone': connections were reset or closed, so the other nodes have probably stopped. A firewall or proxy can have
@@ -178,7 +178,7 @@ export interface Replicas {
   append(request: AppendRequest, done: (outcomes: readonly AppendOutcome[]) => void): void
   /** Reads records, waiting up to `maxWaitMs` for `minBytes`. Returns a function that cancels the wait. */
   fetch(request: FetchRequest, done: (outcomes: readonly FetchOutcome[]) => void): () => void
-  /** Reads local replicas, as leader or follower, without waiting. Used by tools that compare replicas. */
+  /** Reads local replicas (leader or follower) immediately. Used by tools that compare replicas. */
   readCopies(entries: readonly FetchEntry[], maxBytes: number): Promise<readonly FetchOutcome[]>
   listOffset(entry: ListOffsetEntry, options: { readonly readCommitted: boolean }): Promise<ListOffsetOutcome>
   endOffsetForEpoch(
@@ -187,19 +187,19 @@ export interface Replicas {
     options: { readonly leaderEpoch: LeaderEpoch; readonly currentLeaderEpoch: LeaderEpoch }
   ): EpochEndOutcome
   /**
-   * Deletes the records below an offset, as leader. Resolves when all live replicas have deleted the records, or with
-   * REQUEST_TIMED_OUT if that takes too long. After a timeout, the records are gone from this broker, and the other
-   * replicas will delete them eventually.
+   * Deletes the records below an offset. Must be called on the leader. Resolves when all live replicas have deleted the
+   * records, or with REQUEST_TIMED_OUT if that takes too long. After a timeout, the records are gone from this broker,
+   * and the other replicas will delete them eventually.
    */
   deleteRecords(entry: DeleteRecordsEntry, options: { readonly timeoutMs: number }): Promise<DeleteRecordsOutcome>
   /** Returns the log of a partition that this broker leads, or an error code. */
   ledLog(topicId: TopicId, partition: PartitionIndex): Result<LedLog, number>
-  /** Returns the producers in this broker's log, whether it is the leader or a follower. */
+  /** Returns the producers in the local log. Works on both leaders and followers. */
   activeProducers(
     topicId: TopicId,
     partition: PartitionIndex
   ): { readonly errorCode: number; readonly producers: readonly ActiveProducer[] }
-  /** The state of a producer's transaction in a partition that this broker leads. Costs one map lookup per batch. */
+  /** Returns a producer's transaction state in a partition that this broker leads. Costs one map lookup per batch. */
   transactionOf(
     topicId: TopicId,
     partition: PartitionIndex,
@@ -212,15 +212,15 @@ export interface Replicas {
    * state. `onRecords` receives complete batches in order. Rejects if the leadership is lost.
    */
   scan(topicId: TopicId, partition: PartitionIndex, onRecords: (records: Buffer) => void): Promise<void>
-  /** Whether this broker, or a leader that it follows, may have been replaced without knowing it. The call is cheap. */
+  /** Whether this broker or one of its leaders may have lost leadership without knowing it. The call is cheap. */
   isolation(): Isolation | undefined
   onLeadership(listener: (event: LeadershipEvent) => void): void
 }
 
-/** A leader's log, for a long-lived reader such as a share group. It is valid until `lost` is called. */
+/** Gives a long-lived reader, such as a share group, access to a leader's log. It is valid until `lost` is called. */
 export interface LedLog {
   readonly topic: string
-  /** The epoch in which the log was obtained. The log stays valid in later epochs while this broker keeps leading. */
+  /** The epoch in which the log was obtained. The log stays valid in later epochs if the leader does not change. */
   readonly leaderEpoch: LeaderEpoch
   readonly logStartOffset: Offset
   readonly logEndOffset: Offset
@@ -229,8 +229,8 @@ export interface LedLog {
   readableEnd(readCommitted: boolean): Offset
   bytesBetween(fromOffset: number, toOffset: number): number
   /**
-   * Checks whether records that the leader of `epoch` served below `endOffset` were lost before this broker became
-   * leader, for example in an unclean election. If so, returns the first offset at which this log may differ.
+   * Checks whether records were lost before this broker became leader, as in an unclean election. It considers what the
+   * leader of `epoch` served below `endOffset`. After a loss, it returns the first offset at which this log may differ.
    */
   divergedAt(epoch: number, endOffset: number): Offset | undefined
   watch(watcher: LogWatcher): void
@@ -242,7 +242,7 @@ export interface LogWatcher {
   lost(): void
 }
 
-/** This broker has become, or is no longer, the leader of a partition. */
+/** Signals that this broker has gained or lost the leadership of a partition. */
 export interface LeadershipEvent {
   readonly topicId: TopicId
   readonly topic: string

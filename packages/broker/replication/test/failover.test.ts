@@ -129,7 +129,8 @@ describe('a former leader that comes back', () => {
 
 test('B14, B13: replicas converge after two fast failovers with no records in between (KIP-279)', async () => {
   const cluster = await withUnreplicated()
-  // Broker 2 leads in epoch 1 and appends nothing. Broker 1 never learns of that epoch, and leads again in epoch 2.
+  // Broker 2 is the leader in epoch 1 and appends nothing. Broker 1 never learns of that epoch and becomes the leader
+  // again in epoch 2.
   cluster.controller.moveLeader(topicId, 0, BrokerId(2))
   for (const id of [2, 3]) deliverAll(cluster, id)
   await cluster.settle()

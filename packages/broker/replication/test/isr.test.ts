@@ -195,7 +195,7 @@ test('B21: a restarted replica cannot use the progress of its previous incarnati
   await cluster.bootFenced(3)
   await cluster.settle()
   cluster.controller.unfence(BrokerId(3))
-  // The old request arrives now, and its member list includes the previous incarnation.
+  // The old request arrives now. Its member list includes the broker's previous incarnation.
   const [call] = cluster.calls
   const outcomes = cluster.controller.alterPartition(call!.from.id, call!.epoch, call!.changes)
   expect(outcomes[0]?.errorCode).toBe(ErrorCode.INELIGIBLE_REPLICA)

@@ -47,7 +47,8 @@ const fromFollower = fc.record({
 })
 
 /**
- * Batches that could follow the first record. Each has one corrupted byte. In half of them, the checksum still matches.
+ * Candidate batches to follow the first record. Each has one corrupted byte. In half of them, the checksum still
+ * matches.
  */
 const records = fc
   .record({
@@ -110,7 +111,7 @@ test('a follower keeps replicating its other partitions no matter what the leade
       await cluster.settle()
       // Handles start at 1, so partition 1 has the second handle.
       for (const each of pushes) {
-        // The leader breaks the stream if a follower acknowledges records that the leader never had. The follower then
+        // The leader closes the stream if a follower acknowledges records that the leader never had. The follower then
         // opens a new stream.
         while (cluster.liveLinks().length === 0) await cluster.advance(100)
         cluster.link(2, 1).follower.inbox.push({

@@ -4,15 +4,15 @@ import type { BrokerEpoch, BrokerId } from '@gregor/base'
 const USUAL_GAP_MS = 300
 /** When timers fire this late on average, all timeouts are doubled. */
 const DOUBLING_DELAY_MS = 25
-/** The delay is averaged over this many timers. A single process pause drops out of the average within seconds. */
+/** The delay is averaged over this many timers. A single process pause stops affecting the average within seconds. */
 const DELAYS_AVERAGED = 20
 /** Upper limit of the timeout multiplier. */
 const SLOWNESS_MAX = 10
-/** The longest gap is remembered for at least this long, and at most twice as long. */
+/** The longest gap is remembered for between one and two times this duration. */
 const MEMORY_MS = 30_000
-/** A longer silence means that the peer's process was stopped, so it is not a measure of the peer's speed. */
+/** A longer silence means that the peer's process was stopped. Such a gap says nothing about the peer's speed. */
 const GAP_MS_MAX = 10_000
-/** A gap of at least this length counts as an outage, unless the previous gap ended less than this long before. */
+/** A gap of at least this length counts as an outage, unless it follows the previous gap by less than this time. */
 const OUTAGE_MS = 3_000
 
 /**
@@ -26,7 +26,7 @@ export class FailureDetector {
   readonly #peers = new Map<BrokerId, Peer>()
   #delayMs = 0
 
-  /** Records a message from a peer that sends regularly. `gapMs` is the time since its last message on this channel. */
+  /** Called for each message from a peer that sends regularly. `gapMs` is the preceding silence on this channel. */
   heard(
     peer: BrokerId,
     { gapMs, nowMs, channel = '' }: { readonly gapMs: number; readonly nowMs: number; readonly channel?: string }
@@ -39,7 +39,7 @@ export class FailureDetector {
     if (gap > USUAL_GAP_MS && gap < GAP_MS_MAX) known.gaps.note(gap, nowMs)
   }
 
-  /** Notes that the peer responded to a message from this node. This shows that the peer is alive and reachable. */
+  /** Called when the peer responds to a message from this node. This proves that the peer is alive and reachable. */
   answered(peer: BrokerId, nowMs: number): void {
     this.#peer(peer).respondedMs = nowMs
   }
@@ -49,7 +49,7 @@ export class FailureDetector {
   }
 
   /**
-   * Notes that the peer was declared dead because it was silent on a channel. Only a message on that channel ends the
+   * Called when the peer is declared dead because it was silent on a channel. Only a message on that channel ends the
    * silence. Otherwise, if one channel were cut and another still worked, each retry would count as a new gap.
    */
   gaveUp(peer: BrokerId, sinceMs: number, channel = ''): void {
@@ -113,7 +113,7 @@ class LongestGap {
   #sinceMs = -Infinity
   #now = 0
   #before = 0
-  /** When the latest gap ended, how long the peer had been responsive before it, and the longest earlier gap. */
+  /** The end time of the latest gap, the length of the responsive period before it, and the longest earlier gap. */
   #latest = { endMs: -Infinity, punctualMs: Infinity, longestMs: 0 }
 
   note(gapMs: number, nowMs: number): void {

@@ -1,18 +1,18 @@
 export interface PeerLimits {
-  /** Maximum message size in both directions. A larger message breaks the stream, so all nodes need the same value. */
+  /** The maximum message size in both directions. Larger messages break the stream, so all nodes must agree on it. */
   readonly messageBytesMax: number
   /** How many encoded bytes can be queued on one stream before `send` returns false. */
   readonly sendWindowBytes: number
-  /** HTTP/2 flow control: bytes that a peer may have in flight to this node. */
+  /** The HTTP/2 flow control window: how many bytes a peer may have in flight to this node. */
   readonly receiveWindowBytes: number
   /** How long a new stream may wait for the peer to accept it. */
   readonly connectTimeoutMs: number
-  /** A connection is probed after being idle for this long. */
+  /** A connection is probed after it has been idle for this long. */
   readonly keepaliveTimeMs: number
   /**
-   * A connection is dropped if the probe gets no response for this long, as happens when the power fails or a cable is
-   * cut. The timeout leaves a busy machine enough time to respond, because a broken connection is taken as a sign that
-   * the peer has died.
+   * A connection is dropped if a probe gets no response for this long, for example after a power failure or a cable
+   * cut. A broken connection is taken as a sign that the peer has died, so the timeout is long enough for a busy
+   * machine to respond.
    */
   readonly keepaliveTimeoutMs: number
   /** How long a graceful close waits for the other side to close too. */

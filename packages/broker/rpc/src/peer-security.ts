@@ -1,7 +1,7 @@
 import type { X509Certificate } from 'node:crypto'
 import { type Certificates, isForHost, type ListenerTls, printable } from '@gregor/tls'
 
-/** How nodes authenticate each other. Both sides present a certificate, no matter which side connected. */
+/** Settings for authentication between nodes. Both sides present a certificate, no matter which side connected. */
 export interface PeerSecurity {
   /** The certificates of the inter-node listener. */
   readonly tls: ListenerTls
@@ -43,15 +43,15 @@ export function whyHostMismatch(
 const clientAuth = '1.3.6.1.5.5.7.3.2'
 
 /**
- * Returns the reason why other nodes with the same config would reject these certificates, or undefined if they would
- * accept them. Without this check, a bad new certificate would cut off one node after another.
+ * Returns the reason why other nodes with the same config would reject these certificates, or undefined if the
+ * certificates are acceptable. Without this check, a bad new certificate would cut off one node after another.
  */
 export function whyRefusedByNodes(
   { own, trusted = [] }: Certificates,
   { tls, nodes }: Pick<PeerSecurity, 'tls' | 'nodes'>
 ): string | undefined {
   const [certificate] = own!.chain
-  // The value is undefined if the usage is unrestricted, but Node's types omit that case.
+  // The value is undefined if the certificate does not restrict key usage. Node's types omit that case.
   const usages = certificate!.keyUsage as readonly string[] | undefined
   if (usages?.includes(clientAuth) === false) {
     return 'it is valid for server authentication only, but nodes also use it as a client certificate: issue a certificate that also has the extended key usage clientAuth'

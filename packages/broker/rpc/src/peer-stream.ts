@@ -19,7 +19,7 @@ export interface PeerStream<Outgoing, Incoming> {
   close(): void
   /** Sets the handlers and delivers any messages received so far. `onEnd` is called exactly once, and last. */
   listen(handlers: {
-    /** True if `onMessage` keeps no view of a message's `bytes` fields, so that their memory can be reused. */
+    /** True if `onMessage` keeps no views into a message's `bytes` fields. Their memory can then be reused. */
     readonly copiesBytes?: boolean
     readonly onMessage: (message: Incoming) => void
     readonly onWritable?: () => void
@@ -33,6 +33,6 @@ export interface PeerIdentity {
   readonly incarnationId: string
   /** The features that the peer supports. Undefined for earlier versions, which do not report them. */
   readonly features?: string | undefined
-  /** The `directory.id` of the peer's metadata log. Undefined if its version does not send it. */
+  /** The `directory.id` of the peer's metadata log. Undefined if the peer's software version does not send it. */
   readonly directoryId?: string | undefined
 }

@@ -62,13 +62,13 @@ export interface PeerConnection {
   raft(options?: { readonly large: boolean }): PeerStream<RaftBatch, RaftBatch>
   /** The session of a broker with the active controller. */
   session(): PeerStream<BrokerMessageInput, ControllerMessage>
-  /** Opens the stream for all partitions that this broker replicates from that leader. */
+  /** Opens the stream that carries all partitions that this broker replicates from this peer. */
   follow(): PeerStream<FollowerMessageInput, LeaderMessage>
   /** Opens a stream for requests on behalf of an HTTP client. */
   relay(): PeerStream<RelayRequestInput, RelayResponse>
   /** Rejects with a PeerError. If the error is 'deadline' or 'broken', the request may still have taken effect. */
   call(request: CallRequestInput, options: { readonly deadlineMs: number }): Promise<CallResponse>
-  /** Checks that the peer is alive and returns its incarnation id. Uses a new connection, as others may be broken. */
+  /** Checks that the peer is alive and returns its incarnation id. Uses a new connection in case others are broken. */
   ping(options: { readonly deadlineMs: number }): Promise<PingResponse>
   /** Ends the connection's streams gracefully and rejects its pending calls. */
   close(): void
@@ -95,7 +95,7 @@ export interface PeerServer {
   register(handlers: Partial<PeerHandlers>): void
   /** Starts listening, and resolves with the port. Rejects if the address is in use or does not belong to this host. */
   listen(): Promise<{ readonly host: string; readonly port: number }>
-  /** Stops accepting connections, ends streams gracefully and lets calls finish. Forces the close after a timeout. */
+  /** Stops accepting connections, ends streams gracefully and lets calls finish. Closes forcibly after a timeout. */
   close(): Promise<void>
 }
 

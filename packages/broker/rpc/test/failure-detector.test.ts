@@ -100,6 +100,6 @@ test('distinguishes one silent peer from all peers being silent', () => {
   expect(detector.othersAreSilent(peer, 1_000)).toBe(true)
   detector.heard(other, { gapMs: 200, nowMs: 1_200 })
   expect(detector.othersAreSilent(peer, 1_000)).toBe(false)
-  // A peer that has been gone for a long time is not evidence of a local problem.
+  // A peer that has been down for a long time does not indicate a local problem.
   expect(detector.othersAreSilent(peer, 60_000)).toBe(false)
 })

@@ -1,10 +1,10 @@
 import { invariant } from './invariant.ts'
 
-/** The smallest and largest pooled buffers. A larger buffer is allocated for one use. */
+/** The minimum and maximum size of a pooled buffer. Larger buffers are not reused. */
 const POOLED_BYTES_MIN = 4096
 export const POOLED_BYTES_MAX = 4 * 1024 * 1024
 
-/** Buffers that were not needed for this long are dropped. */
+/** A buffer is dropped after it has been unused for this long. */
 const TRIM_MS = 10_000
 
 const POISON = 0xdb
@@ -49,7 +49,7 @@ export class Lease {
 }
 
 /**
- * Reuses the buffers that hold record data. V8 marks the entire heap after every 64 MB of buffers that outlive the
+ * Reuses the buffers that hold record data. V8 marks the entire heap each time another 64 MB of buffers outlive the
  * young generation. Without a pool, that would take a quarter of a busy broker's CPU time (ADR 0023).
  */
 export class BufferPool {
@@ -57,7 +57,7 @@ export class BufferPool {
   idleBytesMax = 16 * 1024 * 1024
   /** If true, each released buffer is overwritten, so that tests detect any use-after-release. */
   poisons = false
-  /** Called with the size of each buffer that is taken, which is a measure of the record traffic. */
+  /** Called with the size of each buffer taken from the pool. The sizes indicate the volume of record traffic. */
   onTake: ((bytes: number) => void) | undefined
   /** Unused buffers by size. The most recently used one is last, as it is most likely to be in the CPU cache. */
   readonly #idle = new Map<number, Buffer[]>()
@@ -100,7 +100,7 @@ export class BufferPool {
     return before - this.#idleBytes
   }
 
-  /** Drops a buffer of the size that uses the most memory, so that an earlier workload cannot fill the pool. */
+  /** Drops a buffer from the size class that uses the most memory, so that old workloads cannot keep the pool full. */
   #dropOne(): void {
     let largest = 0
     let largestBytes = 0

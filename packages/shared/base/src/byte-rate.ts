@@ -24,7 +24,7 @@ export class ByteRate {
     return this.#bytesPerSecond
   }
 
-  /** Caps existing debt at one second's worth of bytes. Otherwise it could take hours to pay off at a low rate. */
+  /** Caps any existing debt at one second's worth of bytes. At a low rate, repaying it could otherwise take hours. */
   setRate(bytesPerSecond: number, nowMs: number): void {
     this.#refill(nowMs)
     this.#bytesPerSecond = bytesPerSecond

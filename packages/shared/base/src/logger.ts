@@ -64,7 +64,7 @@ export class LoggerTree {
   }
 }
 
-/** Forwards a message only if its level is at least the current result of `least`. */
+/** Forwards a message only if its level is not below the level that `least` currently returns. */
 function leveled(sink: Logger, least: () => number): Logger {
   const at =
     (method: 'trace' | 'debug' | 'info' | 'warn' | 'error', rank: number) =>

@@ -1,4 +1,4 @@
-/** A bounded map. When it is full, it evicts the least recently set entry. */
+/** A map with a size limit. When it is full, it evicts the entry that was set least recently. */
 export class LruMap<Value> {
   readonly #sizeMax: number
   readonly #entries = new Map<string, Value>()

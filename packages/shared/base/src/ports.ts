@@ -67,7 +67,7 @@ export interface FileSystem {
   rename(from: string, to: string): Promise<void>
   /** Removes a file. Succeeds even if it does not exist. */
   remove(path: string): Promise<void>
-  /** Removes a directory and its contents. Succeeds even if it does not exist. */
+  /** Removes a directory and its contents. Succeeds even if the directory does not exist. */
   removeDirectory(path: string): Promise<void>
   /** Durably creates a directory and any missing parents. */
   makeDirectory(path: string): Promise<void>

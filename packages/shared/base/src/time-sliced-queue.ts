@@ -38,20 +38,20 @@ export class TimeSlicedQueue<Item> {
     else this.#waiting.add(item)
   }
 
-  /** Processes an item immediately if it is queued. */
+  /** If the item is queued, processes it immediately. */
   runNow(item: Item): void {
     if (!this.#waiting.delete(item)) return
     this.#work(item)
     if (this.idle) this.#onIdle()
   }
 
-  /** Reserves time in this slice for an item that the caller processes itself. If this returns false, use `add`. */
+  /** Reserves time in this slice so that the caller can process an item directly. If this returns false, use `add`. */
   tryTakeSlot(): boolean {
     if (!this.#scheduled) this.#startSlice()
     return this.idle && this.#canContinue()
   }
 
-  /** Schedules the next slice as soon as the current slice has work, because that work may add more items. */
+  /** Schedules the next slice as soon as the current one has any work, because that work may add more items. */
   #startSlice(): void {
     this.#scheduled = true
     this.#left = ITEMS_PER_SLICE_MAX

@@ -18,7 +18,7 @@ export function uuidToBytes(text: string): Buffer {
   return bytes
 }
 
-/** Derives a distinct, deterministic uuid for each `place`. It identifies one of the items that a request creates. */
+/** Derives a distinct, deterministic uuid for each `place`. Used when one request creates several items. */
 export function uuidAt(place: number, first: string): string {
   const bytes = uuidToBytes(first)
   bytes.writeUInt32BE((bytes.readUInt32BE(12) + place) >>> 0, 12)

@@ -42,7 +42,7 @@ test('a short queue is processed immediately, while a long queue is processed in
   const all = Array.from({ length: 100 }, (_, index) => index)
   for (const item of all) items.add(item)
   expect([done.length, items.idle, idleTimes()]).toEqual([33, false, 0])
-  // An item that is added again while queued is processed only once.
+  // If an item is added again while it is queued, it is processed only once.
   items.add(99)
   for (const expected of [65, 97, 101]) {
     pass()

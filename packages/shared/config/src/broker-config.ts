@@ -16,20 +16,20 @@ export interface ConfigProblem {
   readonly allowed: string
 }
 
-/** An unknown key, and the known key that is most similar to it. */
+/** An unknown config key, together with the most similar known key. */
 export interface UnknownKey {
   readonly key: string
   readonly nearest: string | undefined
 }
 
 export interface ParsedBrokerConfig {
-  /** A key with an invalid value gets its default, so the node must not start if there are `problems`. */
+  /** Invalid values are replaced with defaults, so the node must not start if `problems` is non-empty. */
   readonly config: BrokerConfig
   readonly problems: readonly ConfigProblem[]
   readonly unknown: readonly UnknownKey[]
 }
 
-/** Parses and validates `server.properties`. The server checks the required keys and the rules that span keys. */
+/** Parses and validates `server.properties`. The server checks for required keys and for conflicts between keys. */
 export function parseBrokerConfig(entries: ReadonlyMap<string, string>): ParsedBrokerConfig {
   const values: Record<string, unknown> = { ...defaultBrokerConfig }
   const problems: ConfigProblem[] = []

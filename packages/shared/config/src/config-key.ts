@@ -21,13 +21,13 @@ export interface ConfigKey<Value = unknown> {
   readonly form?: { readonly pattern: RegExp; readonly words: string }
   /** Can be changed without a restart. */
   readonly dynamic?: boolean
-  /** With a `listener.name.NAME.` prefix, it can be changed for one broker's listener without a restart (KIP-226). */
+  /** A `listener.name.NAME.` prefix lets the key be changed without a restart for one broker's listener (KIP-226). */
   readonly dynamicForListener?: boolean
-  /** Can only be set dynamically and per broker, because the key requests a temporary action. */
+  /** Marks a key that requests a temporary action. Such a key can only be set dynamically, and only for one broker. */
   readonly whileRunning?: boolean
-  /** A Kafka key that is accepted but has no effect. Its documentation says why. Setting it causes a warning. */
+  /** Marks a Kafka key that is accepted but has no effect. Its documentation says why. Setting it logs a warning. */
   readonly ignored?: boolean
-  /** Names the missing Kafka feature and suggests an alternative. If set, the key accepts only its default. */
+  /** Names the missing Kafka feature and suggests an alternative. If this is set, the key accepts only its default. */
   readonly unsupported?: string
   /** True for keys that exist only in Gregor. */
   readonly own?: boolean

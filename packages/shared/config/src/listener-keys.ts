@@ -18,7 +18,7 @@ export interface ListenerScope {
   readonly mechanism?: string
 }
 
-/** Returns the config name that sets a key only within this scope. */
+/** Returns the prefixed config name that applies a key only to this scope. */
 export function scopedName({ listener, mechanism }: ListenerScope, key: string): string {
   const of = mechanism === undefined ? listener : `${listener}.${mechanism}`
   return `${listenerPrefix}${of.toLowerCase()}.${key}`

@@ -45,7 +45,7 @@ export function ownListenerValues(
   return own
 }
 
-/** Returns the name under which the file sets this key, for use in messages. Undefined if it is unset or empty. */
+/** Returns the name that the config file uses for this key, or undefined if the key is unset or empty. */
 export function nameInForce({ explicit }: BrokerConfig, scope: ListenerScope, key: string): string | undefined {
   return inheritedNames(scopedName(scope, key)).find((name) => (explicit.get(name) ?? '').trim() !== '')
 }

@@ -147,5 +147,5 @@ function defaultSynonym(name: string, key: ConfigKey): ConfigSynonym[] {
   return value === undefined ? [] : [{ name, value, source: ConfigSource.default }]
 }
 
-/** Values from older versions and from config files are stored exactly as they were typed. */
+/** Values that were set by older versions or in config files are stored exactly as they were typed. */
 const shown = (key: ConfigKey, text: string): string => normalizeConfigText(key, text) ?? text

@@ -59,7 +59,7 @@ function nearestGroupKey(name: string): string | undefined {
 const limitsOf = <Kind extends string, Name extends string>(kind: Kind, name: Name) =>
   ({ name: `${kind}.${name}`, least: `group.${kind}.min.${name}`, most: `group.${kind}.max.${name}` }) as const
 
-/** Group configs, each with the broker keys that limit it. */
+/** The group configs that the broker limits, each with the broker keys that set the limits. */
 const limitedGroupKeys = [
   limitsOf('consumer', 'session.timeout.ms'),
   limitsOf('consumer', 'heartbeat.interval.ms'),

@@ -3,7 +3,7 @@ import { crc32c as nativeCrc32c } from '@node-rs/crc32'
 /** The polynomial in reflected bit order, so the highest bit represents x^0. */
 const POLYNOMIAL = 0x82f6_3b78
 
-/** Below this size, JavaScript is faster than a native call. Examples are a header or a single small record. */
+/** Below this size, JavaScript is faster than a native call. This applies to a header or a single small record. */
 const NATIVE_BYTES_MIN = 192
 
 /**

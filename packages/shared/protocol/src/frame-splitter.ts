@@ -3,8 +3,8 @@ import { FRAME_SIZE_BYTES } from './frames.ts'
 /** The shortest response is just a correlation id. */
 const FRAME_BYTES_MIN = 4
 /**
- * This limit exceeds any response that our clients expect. If the server is not a Kafka broker, its first bytes decode
- * to a size above the limit.
+ * This limit is larger than any response that our clients expect. If the server is not a Kafka broker, its first bytes
+ * decode to a size above the limit.
  */
 const FRAME_BYTES_MAX = 256 << 20
 

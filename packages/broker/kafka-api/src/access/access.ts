@@ -125,7 +125,7 @@ export function onEach<
   permission: Permission,
   lists: Itemized<Items, Answers> & {
     readonly name: (item: ItemOf<Request[Items]>) => string
-    /** An alternative permission on the cluster that authorizes all items. */
+    /** A client that has this permission on the cluster is authorized for all items. */
     readonly or?: Permission
   }
 ): Access<Request, ResponseInput> {
@@ -139,7 +139,7 @@ export function onEach<
   }
 }
 
-/** Passes the authorized items to the handler. `refuse` is called per rejected item, so each has its own message. */
+/** Passes the authorized items to the handler. `refuse` is called for each rejected item, so messages can differ. */
 export function splitItems<Request, ResponseInput, Items extends Lists<Request>, Answers extends Lists<ResponseInput>>(
   call: Pick<GuardedCall<Request, ResponseInput>, 'request' | 'proceed' | 'refuse'>,
   { items: itemsKey, answers: responsesKey, always }: Itemized<Items, Answers>,

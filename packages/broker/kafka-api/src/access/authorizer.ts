@@ -54,7 +54,7 @@ export class Authorizer {
     return permissions
   }
 
-  /** Kafka and earlier Gregor versions accept any text as a host, so some stored or migrated ACLs can never match. */
+  /** Some stored or migrated ACLs never match, because Kafka and older Gregor versions accept any text as a host. */
   #buildRules(): AclRules {
     const acls = [...this.#metadata.image.acls.values()]
     const hosts = new Set(acls.map(({ host }) => host))

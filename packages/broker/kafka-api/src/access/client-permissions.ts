@@ -8,7 +8,7 @@ import type { Permission, Permissions } from './permissions.ts'
 
 /** The maximum number of cached decisions per connection. The cache is cleared when it is full. */
 const DECISIONS_MAX = 1000
-/** How often a connection's continued use of a permission is recorded. */
+/** While a connection keeps using a permission, the use is recorded at this interval. */
 const RECORD_EVERY_MS = 60_000
 
 interface ClientPermissionsOptions {
@@ -61,7 +61,7 @@ export class ClientPermissions {
     return this.may(permission, name) ? undefined : this.refusal(permission, name)
   }
 
-  /** Like `may`, but without caching or logging. It filters responses, which may contain thousands of names. */
+  /** Like `may`, but does not cache or log. Used to filter responses, which may contain thousands of names. */
   has(permission: Permission, name = clusterResourceName): boolean {
     return this.#decide(permission, name).allowed
   }

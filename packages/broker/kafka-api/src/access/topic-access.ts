@@ -26,7 +26,7 @@ export function topicRefusal(
   return client.may(permission, name) ? undefined : client.refusal(permission, reference.id)
 }
 
-/** Removes operations that the client may not perform from the authorized operations, if requested (KIP-430). */
+/** If the client requested its authorized operations, removes those that it may not perform (KIP-430). */
 export function withTopicOperations<
   Described extends {
     readonly name?: string | null | undefined

@@ -3,7 +3,7 @@ import { errorInfo, ErrorCode } from '@gregor/protocol'
 import { LogLimiter } from '../network/log-limiter.ts'
 import type { ClientConnection } from '../requests/request-context.ts'
 
-/** Every audit line has this logger name, for filtering and forwarding. Its level is set as for any other logger. */
+/** Audit lines use this logger name so that they can be filtered and forwarded. Its level is set in the usual way. */
 const loggerName = 'gregor.audit'
 
 /** The maximum number of distinct changes logged per second. */
@@ -38,7 +38,7 @@ export class AuditLog {
   readonly #refusals: LogLimiter
   readonly #changes: LogLimiter
 
-  /** `topic` receives the same lines, regardless of the logger's level. */
+  /** Each line is also written to `topic`, regardless of the logger's level. */
   constructor(options: {
     readonly loggers: LoggerTree
     readonly clock: Clock

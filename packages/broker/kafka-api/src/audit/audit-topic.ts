@@ -27,7 +27,7 @@ const DELAY_MS = 200
 /** The batch size limit. It is about half of a topic's default limit. */
 const BATCH_BYTES_MAX = 500_000
 const RETRY_MS = 1000
-/** The maximum number of queued lines. Beyond that, the oldest lines are dropped, but they are still in the log. */
+/** The queue holds at most this many lines. The oldest lines are then dropped, but they remain in the log. */
 const LINES_MAX = 10_000
 const asBroker = { connection: brokerConnection, clientId: 'audit' }
 
@@ -53,14 +53,14 @@ export class AuditTopic {
     this.#sendLater(DELAY_MS)
   }
 
-  /** Writes the queued lines, without retrying on failure. */
+  /** Writes the queued lines. A failed write is not retried. */
   async close(): Promise<void> {
     this.#timer?.cancel()
     await this.#sending
     try {
       while (this.#waiting.length > 0) await this.#write(this.#take())
     } catch {
-      // The lines are still in the log.
+      // The lines are not lost, because they are also in the broker's log.
     }
   }
 

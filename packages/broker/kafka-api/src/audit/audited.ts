@@ -25,7 +25,7 @@ function withAudit(served: ServedApi, audit: AuditLog): ServedApi {
       report(request, response, context)
       return response
     } catch (error) {
-      // This happens if the controller did not respond, for example. The change may still have been made.
+      // This can happen if the controller did not respond. The change may still have been applied.
       if (error instanceof ProtocolError && handler.failed !== undefined) {
         const response = handler.failed({ errorCode: error.code, errorMessage: error.message }, request, context)
         report(request, response, context)

@@ -3,7 +3,7 @@ import type { TokenSettings } from '@gregor/config'
 import { createLocalJWKSet, errors, type JWTVerifyGetKey, type LocalJWKSet } from 'jose'
 import type { ReadUrl } from './sasl-mechanism.ts'
 
-/** Kafka has the same limits. Without them, unknown key ids could flood the provider with requests. */
+/** Without these limits, unknown key ids could flood the provider with requests. Kafka uses the same limits. */
 const RELOAD_INTERVAL_MS = 60_000
 const UNKNOWN_KEYS_MAX = 16
 const KEY_ID_LENGTH_MAX = 1000

@@ -26,7 +26,7 @@ export class Revocations {
     }
   }
 
-  /** Terminates the logins whose credential was revoked by a metadata change. */
+  /** Ends all sessions whose credential was revoked by a metadata change. */
   check(name: string): void {
     for (const { isRevoked, onRevoked } of this.#watches.get(name) ?? []) if (isRevoked()) onRevoked()
   }

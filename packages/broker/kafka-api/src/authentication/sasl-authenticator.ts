@@ -15,7 +15,7 @@ import type { SaslMechanism } from './sasl-mechanism.ts'
 import type { SaslSession } from './sasl-session.ts'
 
 export interface SaslListener {
-  /** In the order in which they are advertised to clients. */
+  /** The mechanisms, in the order in which they are advertised to clients. */
   readonly mechanisms: readonly SaslMechanism[]
   /** `connection.failed.authentication.delay.ms`, which slows down password guessing (KIP-306). */
   readonly failureDelayMs: number
@@ -31,7 +31,7 @@ export interface SaslAuthenticatorOptions {
   readonly scheduler: Scheduler
   readonly logger: Pick<Logger, 'debug'>
   readonly audit: AuditLog
-  /** Counts successful logins. Also counts connections that were closed without a login. */
+  /** Counts successful logins, as well as connections that were closed without a login. */
   readonly onLogin: (succeeded: boolean) => void
   /** Closes the connection. `why` completes the sentence "The client …". */
   readonly close: (why: string) => void
@@ -58,7 +58,7 @@ export class SaslAuthenticator implements RequestServer {
     return this.#options.session.awaitsRawToken ? 0 : REQUEST_BYTES_MIN
   }
 
-  /** Undefined after login, when the normal size limit applies. */
+  /** Undefined after the client has logged in. The normal size limit applies from then on. */
   get frameBytesMax(): number | undefined {
     const { session, listener } = this.#options
     return session.login === undefined ? listener.frameBytesMax : undefined
@@ -73,7 +73,7 @@ export class SaslAuthenticator implements RequestServer {
     return this.#logsIn({ run: () => this.#refuse(frame, origin) }, origin)
   }
 
-  /** Wraps one step of a login, which may complete the login or cause the connection to be closed. */
+  /** Wraps one step of a login. The step may complete the login or close the connection. */
   #logsIn(request: Omit<PreparedRequest, 'pipelined'>, origin: RequestOrigin): PreparedRequest {
     const run = (): Promise<ResponseFrame> => this.#step(request, origin)
     return { pipelined: false, run, leaving: () => request.leaving?.(), sent: () => request.sent?.() }

@@ -21,7 +21,7 @@ export type SaslStep =
       readonly user: string | undefined
     }
 
-/** One login attempt. It is called with each client message in order. */
+/** Handles one login attempt. It is called once for each client message, in order. */
 export type SaslExchange = (message: Buffer) => SaslStep | Promise<SaslStep>
 
 /** Reads a small text document from a file or web server. Rejects with an actionable message on failure or timeout. */

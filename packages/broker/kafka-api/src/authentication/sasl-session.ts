@@ -60,12 +60,12 @@ export class SaslSession {
     return this.#login
   }
 
-  /** In Kafka's format: type and name. */
+  /** The principal in Kafka's format, which consists of a type and a name. */
   get principal(): string {
     return this.#login?.principal ?? anonymousPrincipal
   }
 
-  /** The identity that the client claimed before it was rejected. */
+  /** The identity that the client claimed in its rejected login. */
   get refusedPrincipal(): string {
     return this.#refusedUser === undefined ? this.principal : `User:${this.#refusedUser.slice(0, NAME_LENGTH_MAX)}`
   }

@@ -15,7 +15,7 @@ import { Revocations, type WatchRevocation } from './revocations.ts'
 /** The SCRAM users in the metadata that this broker has applied. */
 export class ScramUsers {
   readonly #metadata: MetadataSource
-  /** A fallback until the cluster has a secret. It may differ between brokers, because no client can log in yet. */
+  /** Used until the cluster has a secret. Brokers may use different values, because no client can log in yet. */
   readonly #ownSecret: Uint8Array
   readonly #revocations = new Revocations()
   /** The iteration counts of all credentials, by mechanism. Cleared when credentials change. */

@@ -58,7 +58,7 @@ export function scramExchange(options: ScramExchangeOptions): SaslExchange {
     const final = parseClientFinal(message)
     if (final === undefined) return refused(`The final message is not a valid ${mechanism} message`, user)
     // A replayed login has the nonce of a different exchange (CVE-2024-56128). Only the suffix is checked, because
-    // librdkafka before 2.6.1 prepends its own nonce a second time.
+    // librdkafka versions before 2.6.1 prepend their own nonce a second time.
     if (!final.nonce.endsWith(first.nonce + options.nonce))
       return refused('The nonce belongs to a different login attempt', user)
     if (final.header !== first.header) return refused('The channel binding does not match the first message', user)

@@ -4,7 +4,7 @@ import { ErrorCode } from '@gregor/protocol'
 import type { LogDirs } from '../ports.ts'
 import type { Failure } from '../requests/handler.ts'
 
-/** Kafka's AlterConfigOp codes that can add entries to a list: SET and APPEND. AlterConfigs requests have no code. */
+/** The AlterConfigOp codes that can add entries to a list (SET and APPEND). AlterConfigs requests have no op code. */
 const ADDING: ReadonlySet<number | undefined> = new Set([undefined, 0, 2])
 
 interface BrokerResource {

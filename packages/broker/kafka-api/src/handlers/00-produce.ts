@@ -41,7 +41,7 @@ interface Ports {
 
 /** The first version with TRANSACTION_ABORTABLE (KIP-890). */
 const ABORTABLE_VERSION = 11
-/** From this version on, the leader adds partitions to the transaction. In earlier versions the producer does. */
+/** From this version on, the leader adds partitions to the transaction. In earlier versions, the producer adds them. */
 const ADDS_VERSION = 12
 
 const NO_ERRORS: NonNullable<AppendOutcome['recordErrors']> = []
@@ -163,7 +163,7 @@ interface ProduceCall {
   readonly version: number
 }
 
-/** Checks schemas first, because a batch must be appended right after the transaction coordinator verifies it. */
+/** Checks schemas first, because nothing may delay the append once the transaction coordinator has verified a batch. */
 async function verifyWithSchemas(ports: Ports, plan: Plan, requested: ProduceCall): Promise<VerifiedEntries> {
   const refused = await checkSchemaEntries(ports, plan.entries, plan.demanding)
   const transactional = plan.transactional.filter(({ entry }) => !refused.has(entry))

@@ -44,7 +44,7 @@ interface Ports {
   readonly quotas: Pick<ClientQuotas, 'fetchBytesMax' | 'chargeFetch'>
 }
 
-/** The replica id of kafka-replica-verification, which compares replicas. */
+/** The replica id that the kafka-replica-verification tool sends when it compares replicas. */
 const DEBUGGING_CONSUMER_ID = -2
 /** The response size limit for kafka-replica-verification. */
 const COMPARED_BYTES_MAX = 1_048_576
@@ -202,10 +202,10 @@ function followerReads({ ports, request, context }: Call): FollowerReads | undef
   return { isNear: (broker) => endpointOf(image, broker, context.connection.listener)?.rack === rackId }
 }
 
-/** Used for a client that specifies no rack, or the same rack as this broker. */
+/** Used if the client specifies no rack or is in the same rack as this broker. */
 const NO_PREFERRED_REPLICAS: FollowerReads = { isNear: () => false }
 
-/** Reads local replicas for kafka-replica-verification. An empty response is delayed by maxWaitMs to avoid polling. */
+/** Reads local replicas for kafka-replica-verification. Delays an empty response by maxWaitMs to limit polling. */
 async function compare(call: Call): Promise<FetchResponseInput> {
   const { ports, request, plan } = call
   const bytesMax = Math.min(request.maxBytes, COMPARED_BYTES_MAX)
@@ -218,7 +218,7 @@ async function compare(call: Call): Promise<FetchResponseInput> {
 
 /** The source of a partition's result: either one of the fetched entries, or an error found before fetching. */
 interface PlannedPartition {
-  /** The index of the fetched entry, or -1 if the partition is not read. */
+  /** The index of the fetched entry, or -1 if the partition is not being fetched. */
   readonly entry: number
   readonly errorCode: number
 }
@@ -226,7 +226,7 @@ interface PlannedPartition {
 interface ReadPlan {
   readonly planned: readonly PlannedPartition[]
   readonly entries: readonly FetchEntry[]
-  /** True if any partition cannot be read, in which case the fetch does not wait for data on the others. */
+  /** True if some partition cannot be read. The fetch then does not wait for data on the other partitions. */
   readonly failed: boolean
 }
 

@@ -15,7 +15,7 @@ import type { PortsOf } from '../requests/handler-ports.ts'
 
 type Ports = PortsOf<'metadata' | 'replicas'>
 
-/** Special timestamps and the version that introduced each. */
+/** Maps each special timestamp to the version that introduced it. */
 const SPEC_VERSION_MIN: ReadonlyMap<number, number> = new Map([
   [OffsetSpec.latest, 0],
   [OffsetSpec.earliest, 0],

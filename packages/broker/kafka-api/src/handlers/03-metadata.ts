@@ -72,7 +72,7 @@ export const metadataHandler = serve(MetadataApi, (ports: Ports) => ({
     const { errorCode } = failure
     const topics = (request.topics ?? []).map((topic) => failedTopic(topic, { errorCode, version }))
     if (errorCode !== ErrorCode.ILLEGAL_SASL_STATE) return { brokers: [], topics, errorCode }
-    // The client has not logged in. It would conclude from an empty topic list that there are no topics. It would also
+    // The client has not logged in. An empty topic list would make it believe that there are no topics. It would also
     // ignore a response that lists no brokers.
     if (asksForAll(request, version)) throw new CloseConnection('sent Metadata without logging in')
     const brokers = aliveEndpoints(ports.metadata.image, connection.listener)
@@ -100,15 +100,15 @@ export function missingNames(
 }
 
 /**
- * Waits for leaders that are starting, and for the controller to decide whether unreachable leaders are alive. A
- * request for all topics skips the second wait if every broker is reachable.
+ * Waits for leaders that are still starting. Also waits until the controller decides whether unreachable leaders are
+ * alive. A request for all topics skips the second wait if every broker is reachable.
  */
 async function settleLeaders(ports: Ports, request: MetadataRequest, context: RequestContext): Promise<void> {
   const requested = (): PartitionImage[] => requestedPartitions(request, { context, image: ports.metadata.image })
   await ports.startingBrokers.awaitLeaders(requested)
   if (asksForAll(request, context.apiVersion) && !ports.unreachableBrokers.any) return
   await ports.unreachableBrokers.awaitDecision(new Set(requested().map(({ leader }) => leader)))
-  // The controller may have removed a leader in the meantime because its broker is restarting.
+  // In the meantime, the controller may have removed a leader whose broker is restarting.
   await ports.startingBrokers.awaitLeaders(requested)
 }
 

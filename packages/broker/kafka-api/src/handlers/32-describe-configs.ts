@@ -191,7 +191,7 @@ function findStored(stored: ReadonlyMap<string, string>, level: 'dynamic' | 'dyn
   }
 }
 
-/** Levels of this broker's loggers (KIP-412). */
+/** Describes the levels of this broker's loggers (KIP-412). */
 function describeLoggers(
   { nodeId, loggers }: Ports,
   { resourceType, resourceName, configurationKeys }: DescribeConfigsResource

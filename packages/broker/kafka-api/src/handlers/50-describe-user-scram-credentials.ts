@@ -26,7 +26,7 @@ export const describeUserScramCredentialsHandler = serve(
       )
       return { errorCode: ErrorCode.NONE, errorMessage: null, results }
     },
-    // As in Kafka, there is one result per requested user, without the user name.
+    // As in Kafka, each requested user gets one result. The results do not include the user names.
     failed: (failure, { users }) => ({
       ...failure,
       results: (users ?? []).map(() => ({ ...failure, user: '', credentialInfos: [] }))

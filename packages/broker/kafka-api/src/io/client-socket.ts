@@ -13,12 +13,12 @@ import type { ListenerInstruments, ListenerLoad } from '../network/listener-metr
 import type { ClientConnection } from '../requests/request-context.ts'
 import { RequestPipeline } from '../requests/request-pipeline.ts'
 
-// Captured at load time, so that fake timers in a test do not stall brokers in the same process.
+// Captured at load time, so that a test's fake timers do not stall brokers in the same process.
 const nextTick = process.nextTick.bind(process)
 
 /**
- * The connection is closed if unsent responses exceed this size. Backpressure normally stops reading requests much
- * earlier. Only a client that pipelines requests without reading the responses can reach this limit.
+ * The connection is closed if its unsent responses exceed this size. Backpressure normally pauses reading much earlier.
+ * Only a client that pipelines requests without reading the responses can reach this limit.
  */
 const UNSENT_BYTES_MAX = 128 * 1024 * 1024
 
@@ -41,7 +41,7 @@ export interface ClientSocketOptions {
   readonly onClosed: (socket: ClientSocket) => void
 }
 
-/** Turns a connection's bytes into frames for the pipeline and writes responses, with backpressure both ways. */
+/** Splits incoming bytes into frames for the pipeline and writes responses. Backpressure works in both directions. */
 export class ClientSocket {
   readonly connection: ClientConnection
   private readonly socket: Socket
@@ -93,8 +93,8 @@ export class ClientSocket {
   }
 
   /**
-   * Returns how long this connection has held memory that other connections are waiting for. The cause is an incomplete
-   * request or an unread response. Returns 0 if no connection is waiting.
+   * Returns how long this connection has been holding memory that other connections are waiting for. This happens with
+   * an incomplete request or an unread response. Returns 0 if no connection is waiting.
    */
   blockingOthersMs(nowMs: number): number {
     if (!this.memory.isBlockingOthers) return 0

@@ -10,29 +10,29 @@ const REQUESTS_FREE_TO_RESUME = 1 / 8
 
 /** How `gregor.memory.max.bytes` is divided into budgets. All values are in bytes. */
 export interface MemoryPlan {
-  /** The total for all of the fields below, plus garbage that has not been collected yet. */
+  /** The total of all the fields below, plus memory that has not been garbage-collected yet. */
   readonly buffers: number
-  /** Client requests. Memory is held from the moment a request's size is known until the request completes. */
+  /** Memory for client requests. It is reserved once a request's size is known and released on completion. */
   readonly requests: number
-  /** Responses to clients. Memory is reserved before the records are read, and is released once they are sent. */
+  /** Memory for responses to clients. It is reserved before records are read and released after they are sent. */
   readonly answers: number
-  /** Appended records that have not been written to their files yet. */
+  /** Memory for appended records that have not been written to their files yet. */
   readonly unwritten: number
   /**
-   * The newest records, cached for consumers at the log end. The cache borrows memory from `unwritten`. Records are
-   * evicted when that memory is needed.
+   * Memory that caches the newest records for consumers at the log end. The cache borrows from the `unwritten` budget
+   * and evicts records when that budget needs the memory back.
    */
   readonly recentRecords: number
   readonly indexes: number
-  /** Records in flight to followers. */
+  /** Memory for records in flight to followers. */
   readonly replication: number
-  /** The keys of a log during compaction. This budget comes on top of the others, as compaction is rare and brief. */
+  /** Memory for keys during compaction. It is added to the other budgets, because compaction is rare and brief. */
   readonly compaction: number
-  /** In-flight share records. This budget also comes on top of the others, as most brokers hold only a few thousand. */
+  /** Memory for in-flight share records. It is an extra budget, because most brokers hold only a few thousand. */
   readonly shareWindows: number
 }
 
-/** Sets aside a fixed process reserve. Requests and responses each get 1/4 of the rest, logs 5/12, replication 1/12. */
+/** After a fixed process reserve, requests and responses each get 1/4, logs get 5/12 and replication gets 1/12. */
 export function planMemory(bytesMax: number): MemoryPlan {
   const buffers = bytesMax - PROCESS_BYTES
   const part = (twelfths: number): number => Math.floor((buffers * twelfths) / 12)

@@ -1,6 +1,6 @@
 import type { BrokerMemory } from './broker-memory.ts'
 
-/** The free memory needed to read records for a response. One batch must fit, even if it exceeds the fetch size. */
+/** The minimum free memory for reading a response's records. One batch must fit, even if it exceeds the fetch size. */
 const READ_BYTES_MIN = 1024 * 1024
 
 /**
@@ -30,7 +30,7 @@ export class ConnectionMemory {
     this.#memory = memory
   }
 
-  /** Whether another connection waits for memory that this one holds. */
+  /** Whether another connection is waiting for memory that this connection holds. */
   get isBlockingOthers(): boolean {
     const { requests, answers } = this.#memory
     return (this.#requestBytes > 0 && requests.waiting > 0) || (this.#unsentBytes > 0 && answers.waiting > 0)

@@ -58,7 +58,7 @@ export class MemoryPool {
     this.#waiters.add(waiter)
     this.#waits++
     return () => {
-      // This waiter may have been the only one that blocked the waiters behind it.
+      // This waiter may have been the only thing blocking the waiters behind it.
       if (this.#waiters.delete(waiter)) this.#grant()
     }
   }

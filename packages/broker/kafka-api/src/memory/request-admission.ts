@@ -8,8 +8,8 @@ const SMALL_BYTES_MAX = 64 * 1024
 
 /**
  * Decides whether a connection's next request may be read. The decision is made as soon as the request's size is known.
- * A request is admitted when there is memory for all of it. Small requests such as Heartbeat and Metadata are always
- * admitted, one at a time. This keeps clients alive while requests that carry records are waiting.
+ * A request is admitted when there is enough memory for all of it. Small requests such as Heartbeat and Metadata are
+ * always admitted, one at a time. This keeps clients alive while requests that carry records are waiting.
  */
 export class RequestAdmission {
   readonly #memory: ConnectionMemory
@@ -37,11 +37,11 @@ export class RequestAdmission {
     return this.#reservedBytes > 0 ? nowMs - this.#admittedMs : 0
   }
 
-  /** If the result is false, `onAdmitted` is called later. `idle` means the connection has nothing in flight. */
+  /** If this returns false, `onAdmitted` is called later. `idle` means that the connection has nothing in flight. */
   admits(reader: Pick<FrameReader, 'nextBytes' | 'nextApiKey'>, idle: boolean): boolean {
     if (this.#admitted) return true
     const bytes = reader.nextBytes
-    // The header is incomplete or invalid. The frame reader handles both cases.
+    // The header is incomplete or invalid. The frame reader deals with either case.
     if (bytes === undefined) return true
     if (idle && bytes <= SMALL_BYTES_MAX && reader.nextApiKey !== ApiKey.Produce) {
       this.#stopWaiting?.()

@@ -35,7 +35,7 @@ export function endpointFor(registration: BrokerRegistration, listener: string):
   return { nodeId: registration.id, host: endpoint.host, port: endpoint.port, rack: registration.rack ?? null }
 }
 
-/** Prefers this broker, to save the client a connection. Any broker will do, because all forward to the controller. */
+/** Prefers this broker, so that the client needs no new connection. Every broker forwards to the controller. */
 export function controllerFor(alive: readonly NodeEndpoint[], self: BrokerId): BrokerId {
   return alive.find(({ nodeId }) => nodeId === self)?.nodeId ?? alive[0]?.nodeId ?? NO_BROKER
 }

@@ -13,7 +13,7 @@ export interface PartitionView {
   readonly offlineReplicas: readonly number[]
 }
 
-/** Lists the live brokers and tells which ones are reachable through a listener. Computed once per response. */
+/** Lists the live brokers and indicates which of them are reachable through a listener. Computed once per response. */
 export interface Reachability {
   readonly alive: ReadonlySet<BrokerId>
   readonly reachable: ReadonlySet<BrokerId>

@@ -7,7 +7,7 @@ const LISTED_MS = 10_000
 
 /**
  * Tracks recently fenced brokers. Metadata responses keep listing them for a while. If a broker is missing from the
- * list, librdkafka (2.16) drops it, along with any of its partitions that are moving to a new leader. librdkafka then
+ * list, librdkafka (2.16) forgets the broker and any of its partitions that are moving to a new leader. librdkafka then
  * takes a second to look up the new leader.
  */
 export class RecentlyFenced {
@@ -40,7 +40,7 @@ export class RecentlyFenced {
   }
 }
 
-/** In 4.4 and later, Java's share consumer keeps fetching from a dead leader as long as that broker is listed. */
+/** Since version 4.4, the Java share consumer keeps fetching from a dead leader as long as that broker is listed. */
 function keepsListedLeaders({ name, version }: ClientSoftware): boolean {
   const [major = 0, minor = 0] = version.split('.').map(Number)
   return name === 'apache-kafka-java' && (major > 4 || (major === 4 && minor >= 4))

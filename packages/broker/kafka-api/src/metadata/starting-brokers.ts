@@ -4,9 +4,9 @@ import type { MetadataSource } from '../ports.ts'
 import { awaitImage } from './await-image.ts'
 
 /**
- * A broker is expected to start serving and leading partitions within this time after it registers. If a broker was up
- * when this broker went down, its time counts from this broker's registration. Such brokers may be restarting too, and
- * on a busy machine some of them start seconds later.
+ * A broker is expected to start serving and leading partitions within this time after it registers. For a peer that was
+ * running when this broker went down, the time counts from this broker's own registration. Such peers may be restarting
+ * too, and on a busy machine some of them start seconds later.
  */
 const STARTING_MS = 5_000
 
@@ -54,7 +54,7 @@ export class StartingBrokers {
   /** Returns false if there was nothing to wait for. */
   async #awaitMissing(partitions: () => Iterable<PartitionImage>): Promise<boolean> {
     const nowMs = this.#ports.clock.monotonicMs()
-    // Usually no broker is starting, so check that before looking up the partitions.
+    // Check this before looking up the partitions, because usually no broker is starting.
     if (Math.max(0, ...this.#expectedUntilMs.values()) <= nowMs) return false
     const leaderless = Array.from(partitions()).filter((partition) => this.#leaderExpectedUntilMs(partition) > nowMs)
     const untilMs = leaderless.reduce(
@@ -113,9 +113,9 @@ export class StartingBrokers {
   }
 
   /**
-   * Returns the time by which a potential leader of the partition is expected to be serving. Returns 0 if the partition
-   * has a leader or no such broker is expected. The partition is looked up again, because the caller's copy may be
-   * stale after a wait.
+   * Returns the deadline by which a potential leader of the partition should be serving. Returns 0 if the partition has
+   * a leader or if no such broker is expected. Looks up the partition again, because the caller's copy may be stale
+   * after a wait.
    */
   #leaderExpectedUntilMs({ topicId, partition }: PartitionImage): number {
     const { image } = this.#ports.metadata

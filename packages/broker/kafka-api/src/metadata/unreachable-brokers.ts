@@ -31,9 +31,9 @@ interface LostConnection {
 
 /**
  * Tracks unreachable brokers until the controller decides whether they are alive. When a leader dies, its clients
- * request metadata in the same millisecond that the other brokers notice the failure. If the response still named the
- * dead leader, the clients would keep using it for a second or more. Responses that involve an unreachable broker
- * therefore wait for the decision. If no decision arrives in time, they report no leader.
+ * request metadata at the same moment that the other brokers notice the failure. If the response still named the dead
+ * leader, the clients would keep using it for a second or more. Responses that involve an unreachable broker therefore
+ * wait for the decision. If no decision arrives in time, they report no leader.
  */
 export class UnreachableBrokers {
   readonly #ports: UnreachableBrokersPorts
@@ -76,7 +76,7 @@ export class UnreachableBrokers {
     return this.#lost.size > 0
   }
 
-  /** Waits up to `DECISION_MS_MAX` for the controller to decide whether the set's unreachable brokers are alive. */
+  /** Waits up to `DECISION_MS_MAX` for the controller to decide if the given unreachable brokers are alive. */
   async awaitDecision(brokers: ReadonlySet<BrokerId>): Promise<void> {
     const { self, scheduler, noticeMs = 0 } = this.#ports
     const others = Array.from(brokers).filter((broker) => broker !== self && broker !== NO_BROKER)

@@ -20,10 +20,10 @@ const SECOND = 1000
 
 /** Limits the rate of new connections. */
 export class CreationRate {
-  /** The time at which the allowed rate catches up with the connections accepted so far. */
+  /** The time at which the connections accepted so far will no longer exceed the allowed rate. */
   #paidUntilMs = 0
 
-  /** Allows a burst of one second's worth of connections and delays the rest. A rate of 0 is treated as 1. */
+  /** Allows a burst of one second's worth of connections. Later ones are delayed. A rate of 0 is treated as 1. */
   delayMs(perSecond: number, nowMs: number): number {
     const costMs = SECOND / Math.max(perSecond, 1)
     this.#paidUntilMs = Math.max(this.#paidUntilMs, nowMs) + costMs
@@ -51,12 +51,12 @@ export class ConnectionQuota {
     this.#holdMs = holdMs
   }
 
-  /** Whether connections are refused because the process has no file descriptors for them. */
+  /** Whether connections are being refused because the process has run out of file descriptors. */
   get isOutOfDescriptors(): boolean {
     return this.#count >= this.#descriptors
   }
 
-  /** Admits or refuses a connection. If admitted, it counts until `release`. `isExempt` skips broker-wide limits. */
+  /** Admits or refuses a connection. An admitted one counts until `release`. `isExempt` skips broker-wide limits. */
   admit(address: string, nowMs: number, isExempt = false): Admission {
     const limits = this.#limits()
     if (!isExempt && this.#count >= limits['max.connections']) return { refusedBy: 'max.connections' }

@@ -7,17 +7,17 @@ export const REQUEST_BYTES_MIN = 8
 /** The length of a request's size field and API key. */
 const HEAD_BYTES = FRAME_SIZE_BYTES + 2
 
-/** An incomplete frame must have at least this many pieces before they are merged. */
+/** The pieces of an incomplete frame are merged only if there are at least this many. */
 const PIECES_MIN = 64
-/** The pieces of an incomplete frame are merged if their average size is below this. */
+/** The pieces of an incomplete frame are merged if their average size falls below this value. */
 const PIECE_BYTES_MIN = 1024
 
-/** Frames of at least this size are assembled as they arrive. They use a pooled buffer if one of their size exists. */
+/** Frames of at least this size are assembled as they arrive. They use a pooled buffer if their size allows it. */
 const LARGE_BYTES = 16 * 1024
-/** A large frame's buffer is allocated once this fraction has arrived. Merely claiming a size uses no memory. */
+/** A large frame gets a buffer only after this fraction of it has arrived. A size prefix alone uses no memory. */
 const LARGE_PART_MIN = 1 / 16
 
-/** A frame whose size is invalid or exceeds the available memory. Framing is lost, so the connection must close. */
+/** A frame whose size is invalid or exceeds the available memory. The connection must close, since framing is lost. */
 export interface FrameRefusal {
   readonly size: number
   /** The four bytes of the size field, exactly as they were received. */
@@ -32,17 +32,17 @@ interface LargeFrame {
 }
 
 /**
- * Splits the bytes of a connection into frames, each a four-byte size followed by that many bytes. (Kafka protocol
- * guide, "Common request and response structure".)
+ * Splits the bytes of a connection into frames. Each frame is a four-byte size followed by that many bytes. (Kafka
+ * protocol guide, "Common request and response structure".)
  *
- * A frame within one chunk is a view into that chunk. A frame that spans chunks is copied once, when it is complete or,
- * if it is large, while it arrives. Memory grows with the bytes received, never with the size that a client claims.
+ * A frame within one chunk is a view into that chunk. Any other frame is copied once: a small one when it is complete,
+ * a large one as it arrives. Memory use grows with the bytes received, never with the size that a client claims.
  */
 export class FrameReader {
   /** The allowed size range of the next frame. */
   frameBytesMin = REQUEST_BYTES_MIN
   frameBytesMax: number
-  /** Set if the frame that `next` last returned is in a pooled buffer. */
+  /** Set if the last frame returned by `next` is in a pooled buffer. */
   lease: Lease | undefined
   private pieces: Buffer[] = []
   private bytes = 0
@@ -77,7 +77,7 @@ export class FrameReader {
     if (this.pieces.length > PIECES_MIN + this.bytes / PIECE_BYTES_MIN) this.merge()
   }
 
-  /** Returns the next frame without its size field, a refusal if it is rejected, or undefined if it is incomplete. */
+  /** Returns the next frame without its size field, a refusal for a bad frame, or undefined for an incomplete one. */
   next(): Buffer | FrameRefusal | undefined {
     this.lease = undefined
     if (this.large !== undefined) return this.takeLarge(this.large)

@@ -39,7 +39,7 @@ export interface ListenerLoad {
   readonly requestsQueued: number
   readonly responsesQueued: number
   readonly bufferedBytes: number
-  /** The average delays of new connections, caused by listener or broker limits and by per-address limits. */
+  /** The average delays of new connections. Listener or broker limits and per-address limits are tracked separately. */
   readonly waitMs: number
   readonly addressWaitMs: number
 }

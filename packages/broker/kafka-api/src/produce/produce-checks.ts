@@ -19,9 +19,9 @@ export interface ProduceFault {
 const ZSTD_VERSION_MIN = 7
 
 /**
- * Performs the checks that depend on the request. There must be exactly one batch, the request version must support its
- * codec, and a transactional batch needs a transactional id. The batch contents are left to the log, so that they are
- * validated only once.
+ * Performs the checks that depend on the request. There must be exactly one batch. The request version must support the
+ * batch's codec. A transactional batch must have a transactional id. The log validates the batch contents, so they are
+ * not checked here.
  */
 export function produceFault(
   records: Buffer | null,

@@ -27,7 +27,7 @@ export async function checkSchemaEntries(
   return refused
 }
 
-/** Every producer retries after this error code, because the code means that nothing was appended. */
+/** All producers retry on this error code, because it means that nothing was appended. */
 const unchecked = (error: unknown): RecordsFault => ({
   code: ErrorCode.NOT_ENOUGH_REPLICAS,
   message: `The batch's schema ids cannot currently be checked against topic _schemas: ${asError(error).message}`

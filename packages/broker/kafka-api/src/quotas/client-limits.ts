@@ -55,8 +55,8 @@ export class ClientLimits {
   }
 
   /**
-   * Records usage that a client is about to incur, unless the client must be throttled first. A client with no recent
-   * usage may exceed the burst size, because a request that large could otherwise never succeed.
+   * Charges a client for usage in advance, unless the client must be throttled first. A client with no recent usage may
+   * exceed the burst size. Otherwise a request larger than the burst size could never succeed.
    */
   tryUse(client: QuotaClient, amount: number): number {
     const quota = this.#rules.find(client)
@@ -76,7 +76,7 @@ export class ClientLimits {
     this.#accountOf(quota.sharedBy, nowMs).waits.add(waitMs, nowMs)
   }
 
-  /** Returns the amount that a previously idle client can use before it is throttled. */
+  /** Returns how much an idle client can use in a burst before it is throttled. */
   most(client: QuotaClient): number {
     const quota = this.#rules.find(client)
     return quota === undefined ? Infinity : this.#burst(quota.limit)
@@ -111,7 +111,7 @@ export class ClientLimits {
     return account
   }
 
-  /** Drops idle accounts, as clients can use any number of client ids. An idle account is the same as a new one. */
+  /** Drops idle accounts, since clients can use any number of client ids. An idle account behaves like a new one. */
   #sweep(nowMs: number): void {
     this.#sweptMs = nowMs
     for (const [sharedBy, { used, waits }] of this.#accounts) {

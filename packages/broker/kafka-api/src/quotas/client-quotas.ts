@@ -6,7 +6,7 @@ import type { ClientConnection } from '../requests/request-context.ts'
 import { ClientLimits } from './client-limits.ts'
 import { type QuotaSettings, type QuotaWindows, quotaWindows } from './recent-use.ts'
 
-/** A request that counts against the quotas of its client. */
+/** A request that counts against its client's quotas. */
 export interface CountedRequest {
   readonly connection: Pick<ClientConnection, 'principal' | 'sasl'>
   readonly clientId: string
@@ -48,7 +48,7 @@ export class ClientQuotas {
   readonly worked: ClientLimits
   /** Tracks only throttle times, because the controller enforces this quota. */
   readonly mutated: ClientLimits
-  /** The limits on new connections per address (KIP-612). */
+  /** Limits the rate of new connections from each address (KIP-612). */
   readonly connected: ClientLimits
   readonly #windows: QuotaWindows
   #isSet = false
@@ -84,7 +84,7 @@ export class ClientQuotas {
     return this.fetched.tryUse(clientOf(requester), bytesOf(outcomes))
   }
 
-  /** Charges for acquired records, which are delivered even if the quota is exceeded. Returns the throttle time. */
+  /** Charges for acquired records and returns the throttle time. They are delivered even if the quota is exceeded. */
   chargeAcquired(requester: Requester, outcomes: readonly { readonly records: Buffer }[]): number {
     return this.fetched.isSet && isClient(requester) ? this.fetched.use(clientOf(requester), bytesOf(outcomes)) : 0
   }

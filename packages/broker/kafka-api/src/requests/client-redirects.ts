@@ -3,12 +3,12 @@ import { ApiKey } from '@gregor/protocol'
 import type { Replicas } from '@gregor/replication'
 import { type ClientConnection, CloseConnection } from './request-context.ts'
 
-/** How long a connection to an isolated broker stays open. The time increases like a client's reconnect backoff. */
+/** How long a connection to an isolated broker stays open. The time grows as a client's reconnect backoff does. */
 const stayMs = { least: 500, most: 30_000 }
 
 /**
- * How long to keep refusing a client that was looking for a leader. Java clients reconnect after 50 ms, but take up to
- * 1.2 s to retry a Metadata request. Without this delay, the retry would reach this broker again.
+ * How long to keep refusing a client that was looking for a leader. Java clients reconnect after 50 ms, but they take
+ * up to 1.2 s to retry a Metadata request. If the broker accepted them sooner, the retry would reach this broker again.
  */
 const REFUSAL_MS = 1500
 const REFUSED_CLIENTS_MAX = 10_000
@@ -41,8 +41,8 @@ interface Stay {
 }
 
 /**
- * An isolated broker may have lost leadership without knowing it. This class then steers producers and consumers to
- * other brokers for their metadata. An error code would not work, because a client with one open connection simply
+ * An isolated broker may have lost leadership without knowing it. This class then makes producers and consumers get
+ * their metadata from other brokers. An error code would not work, because a client with one open connection simply
  * retries on that connection. Instead, producer and consumer connections are closed periodically. Other connections
  * stay open and new ones are accepted, because this broker might be the only one left.
  */

@@ -46,7 +46,7 @@ export interface RequestOrigin {
 }
 
 export interface RequestServer {
-  /** Never throws. An invalid frame is reported when the request runs, after the earlier requests. */
+  /** Never throws. If the frame is invalid, the error is reported only after all earlier requests have run. */
   prepare(frame: Buffer, origin: RequestOrigin): PreparedRequest
 }
 
@@ -104,7 +104,7 @@ export class Dispatcher implements RequestServer {
     return this.send(call, served.handler.failed(failure, decode(call), contextOf(call)))
   }
 
-  /** ApiVersions gets a response regardless of its version, so that the client can choose a supported one (KIP-511). */
+  /** ApiVersions gets a response even if its version is unsupported, so the client can pick another (KIP-511). */
   private unsupportedVersion({ api }: ServedApi, header: DecodedRequestHeader): PreparedRequest {
     const { min, max } = api.versions
     if (api.key !== ApiKey.ApiVersions) {

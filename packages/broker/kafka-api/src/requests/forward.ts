@@ -4,7 +4,7 @@ import type { RequestContext } from './request-context.ts'
 
 export interface ForwardPorts {
   readonly controller: AdminForwarder
-  /** The value of `request.timeout.ms`. It caps a forwarded request's time, regardless of the client's timeout. */
+  /** `request.timeout.ms`. A forwarded request never takes longer than this, regardless of the client's timeout. */
   readonly timeoutMsMax: number
 }
 

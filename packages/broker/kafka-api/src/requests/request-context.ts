@@ -9,7 +9,7 @@ export interface ClientConnection {
   readonly listener: string
   readonly remoteAddress: string
   readonly remotePort: number
-  /** In Kafka's format: type and name. On a SASL listener, it changes when the client logs in. */
+  /** The principal in Kafka's format (type and name). On a SASL listener, it changes when the client logs in. */
   readonly principal: string
   /** Undefined if the listener does not use SASL. */
   readonly sasl?: SaslSession | undefined
@@ -34,13 +34,13 @@ export interface RequestContext {
   readonly onGone: (task: () => void) => () => void
   /** The connection's memory. Undefined for requests from other brokers, which are limited elsewhere. */
   readonly memory: ConnectionMemory | undefined
-  /** A handler adds the leases of the records in its response. They are released when the response has been sent. */
+  /** The handler adds the leases for its response's records here. They are released after the response is sent. */
   readonly leases?: Lease[]
   /** Whether the client is authorized to use a topic in this request. If undefined, all topics are allowed. */
   readonly mayUseTopic?: (topic: string) => boolean
 }
 
-/** Thrown by a handler that cannot respond and needs the connection closed. The message is logged. */
+/** A handler throws this to close the connection when it cannot respond. The message is logged. */
 export class CloseConnection extends Error {
   override readonly name = 'CloseConnection'
   /** The response to send before the connection is closed. */

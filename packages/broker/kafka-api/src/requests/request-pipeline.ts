@@ -6,7 +6,7 @@ import type { PreparedRequest, RequestOrigin, RequestServer, ResponseFrame } fro
 /** A request that has started. Its response is sent after all earlier responses. */
 interface Slot {
   readonly request: PreparedRequest
-  /** The size of the request, which stays in memory at least until it completes. */
+  /** The size of the request. The request stays in memory at least until it completes. */
   readonly bytes: number
   /** How many of these bytes are reserved in the broker's memory. */
   readonly reservedBytes: number
@@ -156,7 +156,7 @@ export class RequestPipeline {
   private flush(): void {
     while (!this.closed && this.slots[0]?.done === true) {
       const { request, response, bytes, reservedBytes, lease } = this.slots.shift()!
-      // Only Produce is pipelined, and its records were copied to the logs. Other handlers may keep views of a request.
+      // Only Produce is pipelined, and the logs have copied its records. Other handlers may keep views into a request.
       if (request.pipelined && request.hasThrown !== true) lease?.release()
       this.bytes -= bytes
       request.leaving?.()

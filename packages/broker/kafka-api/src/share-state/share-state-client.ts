@@ -34,10 +34,10 @@ import { brokerConnection } from '../requests/request-context.ts'
 import { perRequest, type Query, type StateApi, stateRequest } from './state-requests.ts'
 import { stateTopicProblem } from './state-topic.ts'
 
-/** How long a call is retried before it fails. */
+/** A call is retried for this long before it fails. */
 const GIVE_UP_MS = 10_000
 const ATTEMPT_MS = 5_000
-/** The retry interval for errors that no metadata change will resolve, such as a coordinator that is still loading. */
+/** The retry interval for errors that a metadata change will not fix, for example while a coordinator is loading. */
 const RETRY_MS = 50
 
 const topic = internalTopics.shareGroupState

@@ -19,7 +19,7 @@ export interface StateResponse<Result> {
   readonly results: readonly { readonly topicId: string; readonly partitions: readonly Result[] }[]
 }
 
-/** One of these APIs, from the sender's point of view. */
+/** Describes one of the share group state APIs from the sender's point of view. */
 export type StateApi<Fields, Result extends StateOutcome> = Api<
   unknown,
   StateRequest<Fields>,

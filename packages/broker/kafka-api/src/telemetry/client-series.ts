@@ -9,7 +9,7 @@ export interface ClientLabels {
   readonly client_software_version: string
 }
 
-/** The attributes that become labels (KIP-714, KIP-1076). Others could have unbounded cardinality. */
+/** The attributes that become labels (KIP-714, KIP-1076). Other attributes could have unbounded cardinality. */
 const attributeLabels = [
   'client_rack',
   'group_id',
@@ -65,7 +65,7 @@ export class ClientSeries {
     return this.#size
   }
 
-  /** The number of data points dropped because of the series limit or a type conflict with another client. */
+  /** Counts data points that were dropped because of the series limit or a type conflict with another client. */
   get dropped(): number {
     return this.#dropped
   }
@@ -128,8 +128,8 @@ function take(series: Series, { delta, value }: MetricSample): void {
 }
 
 /**
- * `org.apache.kafka.producer.record.send.total` becomes `org_apache_kafka_producer_record_send_total`. All other names get a
- * prefix, so that none collides with a metric of this broker.
+ * `org.apache.kafka.producer.record.send.total` becomes `org_apache_kafka_producer_record_send_total`. All other names
+ * get a prefix, so that they cannot collide with the broker's own metrics.
  */
 function prometheusName({ name, type }: MetricSample): string {
   const plain = name.slice(0, TEXT_MAX).replace(/[^a-zA-Z0-9_]/g, '_')

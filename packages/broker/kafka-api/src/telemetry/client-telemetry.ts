@@ -32,9 +32,9 @@ export interface ClientTelemetryOptions {
 
 /** The order matches Kafka's order of preference. */
 const compressionTypes = [CompressionCodec.ZSTD, CompressionCodec.LZ4, CompressionCodec.GZIP, CompressionCodec.SNAPPY]
-/** How many clients are remembered, as in Kafka. */
+/** The maximum number of tracked clients. Kafka uses the same limit. */
 const CLIENTS_MAX = 16_384
-/** A decompressed push may be up to this many times the size of `telemetry.max.bytes`. */
+/** After decompression, a push may be up to this many times as large as `telemetry.max.bytes`. */
 const EXPANSION_MAX = 4
 
 /** Receives the metrics that clients push (KIP-714), and exports them along with this broker's metrics. */

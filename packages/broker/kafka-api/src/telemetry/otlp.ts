@@ -14,7 +14,7 @@ export interface MetricSample {
 /** Reads a field of a message. Returns false if the field is not needed. */
 type ReadField = (field: number, reader: Reader) => boolean
 
-/** The delta value of OTLP's AggregationTemporality. */
+/** The value that means "delta" in OTLP's AggregationTemporality enum. */
 const DELTA = 1
 
 /**
@@ -136,7 +136,7 @@ function readPoint(reader: Reader): Point {
   return point
 }
 
-/** protobufjs reads 64-bit integers as Long when that package is installed, otherwise as number. */
+/** protobufjs returns 64-bit integers as Long objects if the `long` package is installed, and as numbers otherwise. */
 function toNumber(value: unknown): number {
   return typeof value === 'number' ? value : (value as { toNumber(): number }).toNumber()
 }

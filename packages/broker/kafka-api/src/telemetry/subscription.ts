@@ -11,10 +11,10 @@ export interface RequestedMetrics {
   readonly pushIntervalMs: number
 }
 
-/** How often a client without a subscription checks whether it has one. */
+/** How often a client that has no subscription asks for one again. */
 const DEFAULT_INTERVAL_MS = 300_000
 
-/** Merges the subscriptions that match a client. The result has all their metrics and their shortest interval. */
+/** Merges the subscriptions that match a client. It combines their metrics and takes the shortest interval. */
 export function requestedMetrics(
   subscriptions: readonly ClientMetricsSubscription[],
   client: ClientAttributes

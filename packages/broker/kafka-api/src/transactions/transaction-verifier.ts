@@ -60,8 +60,8 @@ interface Query {
 }
 
 /**
- * Batches the queries for one coordinator. Queries from the same event-loop iteration share a request. So do queries
- * that accumulate while too many requests are in flight. A thousand concurrent producers need only a few requests.
+ * Batches the queries for one coordinator. Queries share a request if they come from the same event-loop iteration or
+ * accumulate while too many requests are in flight. A thousand concurrent producers need only a few requests.
  */
 class VerificationQueue {
   readonly #ports: TransactionVerifierPorts
@@ -165,7 +165,7 @@ function codesOf(topicResults: readonly AddPartitionsToTxnTopicResult[]): Readon
   return codes
 }
 
-/** Maps an error to a producer error. Temporary errors become NOT_ENOUGH_REPLICAS, which every producer retries. */
+/** Converts an error for the producer. Temporary errors become NOT_ENOUGH_REPLICAS, which all producers retry. */
 function clientCode(errorCode: number, adds: boolean): number {
   switch (errorCode) {
     case ErrorCode.COORDINATOR_NOT_AVAILABLE:

@@ -23,7 +23,7 @@ export interface TransactionalEntry {
   readonly producerEpoch: ProducerEpoch
 }
 
-/** The producer of a transactional batch; undefined for other batches. */
+/** Returns the producer of a transactional batch, or undefined for any other batch. */
 export function transactionOfBatch(
   records: Buffer
 ): Pick<TransactionalEntry, 'producerId' | 'producerEpoch'> | undefined {

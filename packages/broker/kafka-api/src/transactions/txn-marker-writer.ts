@@ -42,13 +42,13 @@ export interface TxnMarkerPorts {
   readonly scheduler: Scheduler
   readonly metadata: MetadataSource
   readonly replicas: Pick<Replicas, 'append'>
-  /** The longest time that a marker waits for the replicas. */
+  /** The maximum time to wait for a marker to be replicated. */
   readonly timeoutMsMax: number
   /** If undefined, partitions of `__consumer_offsets` get their markers like any other partition. */
   readonly offsetsMarkers?: OffsetsMarkers
 }
 
-/** A request may end thousands of transactions. Markers are written in chunks, so other traffic is not blocked. */
+/** One request may end thousands of transactions. Markers are written in chunks to avoid blocking other traffic. */
 const MARKERS_PER_TURN = 32
 
 /** Handles a WriteTxnMarkers request (key 27) from a client or from one of the cluster's coordinators. */
@@ -150,7 +150,7 @@ class MarkerPlan {
   }
 }
 
-/** The request uses topic names. If a topic was deleted in the meantime, it must not be reported as an unknown id. */
+/** The request uses topic names, so a topic that has just been deleted must not be reported as an unknown id. */
 function namedTopicCode(errorCode: number): number {
   return errorCode === ErrorCode.UNKNOWN_TOPIC_ID ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : errorCode
 }

@@ -18,8 +18,8 @@ import type { Message } from '../support/sample-message.ts'
 
 export interface Case {
   /**
-   * The client needs every entry. If an entry is a list, any permission in it is enough. The first missing entry
-   * determines the error.
+   * The client needs all of these permissions. If an entry is a list, any permission in that list is enough. The first
+   * missing permission determines the error.
    */
   readonly needs: readonly (Permission | readonly Permission[])[]
   readonly ask?: (message: Message) => Message

@@ -44,7 +44,7 @@ function broker2Serves(harness: Harness): void {
   harness.cluster.replay(led.map((partition) => ({ ...partition, type: 'partition', leader: BrokerId(2) })))
 }
 
-/** For each API, a function that calls the API and returns the reported leader. */
+/** Maps each API to a function that calls it and returns the reported leader. */
 const queries = {
   Metadata: async (harness: Harness, name: string) => {
     const { topics } = await harness.call(MetadataApi, 13, { topics: [{ name, topicId: ZERO }] })

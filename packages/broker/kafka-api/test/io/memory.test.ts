@@ -8,7 +8,7 @@ import { batchOf } from '../support/records.ts'
 import { TestClient } from '../support/test-client.ts'
 
 const mebibyte = 1024 * 1024
-/** Leaves 16 MiB for requests. */
+/** This limit leaves 16 MiB for requests. */
 const config = { 'gregor.memory.max.bytes': String(192 * mebibyte) }
 
 const clients: TestClient[] = []

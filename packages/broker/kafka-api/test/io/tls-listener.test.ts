@@ -56,7 +56,7 @@ const identity = ({ file }: IssuedCertificate): ConnectionOptions => ({
   cert: readFileSync(file)
 })
 
-/** Returns a connection that has received a response, or 'closed'. */
+/** Connects and sends a request. Returns the connection if the broker responds, and 'closed' otherwise. */
 async function call(port: number, options: ConnectionOptions = {}): Promise<TLSSocket | 'closed'> {
   const socket = connect({ port, host: '127.0.0.1', ca, ...options })
   sockets.push(socket)

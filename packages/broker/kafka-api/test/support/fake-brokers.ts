@@ -2,9 +2,9 @@ import { Reader, Writer, type Api } from '@gregor/protocol'
 import type { ServeBrokerRequest } from '../../src/requests/broker-requests.ts'
 import type { BrokerPort } from '../../src/ports.ts'
 
-/** A cluster in which only the first broker exists. Requests are encoded and decoded, as they are between processes. */
+/** A cluster in which only the first broker exists. Requests are encoded and decoded as if sent between processes. */
 export class FakeBrokers implements BrokerPort {
-  /** The requests received: broker, API key and version. */
+  /** The broker, API key and version of each received request. */
   readonly asked: { readonly broker: number; readonly apiKey: number; readonly version: number }[] = []
   /** Responses are held back while this is set. */
   held: (() => void)[] | undefined

@@ -53,12 +53,12 @@ export class FakeReplicas implements Replicas {
   /** The preferred read replica returned to consumers. */
   preferredReplica: FetchOutcome['preferredReplica']
 
-  /** With a scheduler, waiting fetches time out automatically. */
+  /** If a scheduler is given, waiting fetches time out automatically. */
   constructor(scheduler?: Scheduler) {
     this.scheduler = scheduler
   }
 
-  /** Share groups are tested with their own log. */
+  /** Share group tests use a separate log. */
   readonly ledLog: Replicas['ledLog'] = () => err(ErrorCode.NOT_LEADER_OR_FOLLOWER)
 
   postpone(entry: AppendEntry): void {

@@ -65,7 +65,7 @@ export class Harness {
   readonly ports: BrokerPorts
   readonly shares: ReturnType<typeof createShares>
   logDirs: LogDirDescription[] = []
-  /** The replica moves that were requested, and the error codes that some of them should get. */
+  /** The requested replica moves, and the error codes to return for some of them. */
   readonly moves: string[] = []
   readonly moveAnswers = new Map<string, number>()
   readonly unreachableBrokers: UnreachableBrokers

@@ -5,7 +5,7 @@ import { batchOf } from './records.ts'
 
 export type Message = Readonly<Record<string, unknown>>
 
-/** Fields that need specific values, because a request would otherwise fail the initial checks. */
+/** These fields need specific values. Otherwise a request would fail the initial checks. */
 const given: Readonly<Record<string, unknown>> = {
   acks: 1,
   clientSoftwareName: 'test',

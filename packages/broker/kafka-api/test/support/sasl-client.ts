@@ -20,7 +20,7 @@ export interface ScramLogin {
   readonly mechanism: ScramMechanism
   readonly user: string
   readonly password: string
-  /** Replaces this login's nonce in the final message. */
+  /** If set, the final message uses this nonce instead of the real one. */
   readonly nonce?: string
   readonly header?: string
   /** True if the user name is a delegation token id. */

@@ -11,7 +11,7 @@ import { ManualTime } from '../../../../../test/support/manual-time.ts'
 import { metricsData, type Told } from '../support/otlp-messages.ts'
 import { RecordingLogger } from '../support/recording-logger.ts'
 
-/** Series with their values, as "name{label=value}". */
+/** Collects metric series and their values. Each series is written as "name{label=value}". */
 class SeriesMetrics {
   readonly values = new Map<string, number>()
   readonly #collectors: (() => void)[] = []
@@ -29,7 +29,7 @@ class SeriesMetrics {
     for (const collect of this.#collectors) collect()
   }
 
-  /** Returns the client series, without the labels that they all share. */
+  /** Returns the client metric series, omitting the labels that all of them have in common. */
   ofClients(): Record<string, number> {
     const found = [...this.values].filter(([name]) => !name.startsWith('gregor_'))
     return Object.fromEntries(

@@ -9,14 +9,17 @@ const topicId = TopicId('AAAAAAAAAAAAAAAAAAAAAQ')
 const writer = { transactionalId: 'tx', producerId: ProducerId(7), producerEpoch: ProducerEpoch(1), adds: true }
 const target = (partition: number) => ({ topicId, topic: 'flights', partition: PartitionIndex(partition) })
 
-/** A coordinator with scripted responses, plus some partitions. The test opens and ends their transactions. */
+/**
+ * A fixture with a scripted coordinator and some partitions. The test opens and ends transactions in the partitions.
+ */
 class Verifying {
   readonly time = new ManualTime()
   readonly asked: TransactionWrite[] = []
   readonly open = new Set<number>()
   readonly guards = new Map<number, number>()
   /**
-   * The coordinator's error code for each successive query, applied to all partitions. The last one repeats forever.
+   * The error codes that the coordinator returns for successive queries. Each applies to all partitions. The last code
+   * repeats forever.
    */
   answers: number[] = [ErrorCode.NONE]
   /** Runs while a query to the coordinator is in flight. */

@@ -114,7 +114,7 @@ function appendBatch(state: LogState, services: LogServices, source: Buffer, hea
   state.diskSpace.append(sizeBytes)
   services.cacheBudget.account(state)
   const epochStart = Offset(Math.max(baseOffset, state.logStartOffset))
-  // An epoch that a leader started in an empty log is not saved until the first batch is appended.
+  // If a leader starts an epoch in an empty log, the epoch is not saved until the first batch is appended.
   const isFirst = state.logEndOffset === 0
   if (state.epochs.assign(LeaderEpoch(header.leaderEpoch), epochStart) || isFirst) state.epochsChanged = true
   const aborted = trackProducer(state.producers, source, header)

@@ -102,7 +102,7 @@ function checkOwnBatch(
 }
 
 /**
- * A batch that opens a transaction must have been verified after the producer's last transaction ended in this
+ * Before a batch opens a transaction, it must be verified after the end of the producer's last transaction in this
  * partition. Otherwise a late batch could open a hanging transaction and block all read_committed consumers (KIP-890).
  */
 function checkVerified(state: LogState, header: BatchHeader, guard: Offset | undefined): AppendRefusal | undefined {

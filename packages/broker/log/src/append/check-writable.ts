@@ -2,7 +2,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { logName, type LogServices, type LogState } from '../log-state.ts'
 import type { AppendRefusal } from '../types.ts'
 
-/** Returns the reason if the log currently rejects appends. Internal records are accepted on a nearly full disk. */
+/** Returns an error if the log currently rejects appends. Internal records are accepted even on a nearly full disk. */
 export function checkWritable(
   state: LogState,
   services: LogServices,

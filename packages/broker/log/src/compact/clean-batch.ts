@@ -21,7 +21,7 @@ import type { TransactionsInPass } from './transactions-in-pass.ts'
 /** A batch is left unchanged if its decompressed size exceeds this limit. */
 const UNPACKED_BYTES_MAX = 64 * 1024 * 1024
 
-/** Offset of the newest record of each key, for the part of the log below `upTo`. */
+/** The offset of each key's newest record below `upTo`. */
 interface NewestOffsets {
   readonly offsets: Pick<OffsetMap, 'get'>
   upTo: Offset
@@ -31,7 +31,7 @@ export interface CleaningRules {
   readonly newest: NewestOffsets
   readonly transactions: TransactionsInPass
   readonly nowMs: number
-  /** `delete.retention.ms`: how long a tombstone or end marker is kept after its earlier records are removed. */
+  /** `delete.retention.ms`: how long a tombstone or end marker is kept after the records that it covers are gone. */
   readonly deleteRetentionMs: number
   /** The end offset of the pass. To preserve this offset, the header of the last batch below it is always kept. */
   readonly endOffset: Offset
@@ -51,7 +51,7 @@ export function compactableRecords(batch: Buffer, header: BatchHeader): SkimmedR
   }
 }
 
-/** Returns the same bytes, a smaller batch with the same offsets, or undefined. Pass in every batch, in order. */
+/** Returns the same bytes, a smaller batch with the same offsets, or undefined. Call it for every batch, in order. */
 export function cleanBatch(batch: Buffer, header: BatchHeader, rules: CleaningRules): Buffer | undefined {
   const { newest, transactions } = rules
   if (isControl(header.attributes)) return cleanMarker(batch, header, rules)
@@ -72,8 +72,8 @@ export function cleanBatch(batch: Buffer, header: BatchHeader, rules: CleaningRu
 }
 
 /**
- * An end marker is retained for a while after the records of its transaction are removed. A replica or consumer that
- * has read some of those records must still see the marker. The first pass that finds no records of the transaction
+ * An end marker is retained for a while after its transaction's records are removed. A replica or consumer that has
+ * read some of those records must still see the marker. The first pass that finds no records from the transaction
  * writes the delete horizon into the marker.
  */
 function cleanMarker(batch: Buffer, header: BatchHeader, rules: CleaningRules): Buffer | undefined {
@@ -98,7 +98,7 @@ function isKept(bytes: Buffer, record: SkimmedRecord, header: BatchHeader, rules
   return record.valueBytes >= 0 || leftAlone || nowMs < (horizonIn(header) ?? Infinity)
 }
 
-/** Returns the time after which tombstones may be deleted. The pass that removes older values sets it (KIP-534). */
+/** Returns when tombstones may be deleted. The pass that removes the older values sets this time (KIP-534). */
 function horizonOf(kept: readonly SkimmedRecord[], header: BatchHeader, rules: CleaningRules): number | undefined {
   const known = horizonIn(header)
   if (known !== undefined || rules.leftAlone || header.lastOffset >= rules.newest.upTo) return known
@@ -108,7 +108,7 @@ function horizonOf(kept: readonly SkimmedRecord[], header: BatchHeader, rules: C
 const horizonIn = (header: BatchHeader): number | undefined =>
   hasDeleteHorizon(header.attributes) ? header.baseTimestamp : undefined
 
-/** An infinite retention must still fit into a timestamp. */
+/** The timestamp must not overflow, even if retention is infinite. */
 const newHorizon = ({ nowMs, deleteRetentionMs }: CleaningRules): number =>
   Math.min(nowMs + deleteRetentionMs, Number.MAX_SAFE_INTEGER)
 

@@ -30,16 +30,16 @@ export interface CompactionResources {
 }
 
 export interface CompactionHost extends CompactionProgress, CompactionResources {
-  /** Also called before the first swap, to tell recovery that the log may have offset gaps. */
+  /** Also called before the first swap, so that recovery knows that the log may have offset gaps. */
   saveProgress(cleanedOffset: Offset): Promise<void>
-  /** Runs `work` with exclusive access to the log's files. */
+  /** Runs `work` while holding exclusive access to the log's files. */
   exclusively(work: () => Promise<void>): Promise<void>
 }
 
 export interface CompactionResult {
   readonly readBytes: number
   readonly writtenBytes: number
-  /** True if the keys did not all fit into memory. The next pass continues where this one stopped. */
+  /** True if some keys did not fit into memory. The next pass continues where this one stopped. */
   readonly endedEarly: boolean
 }
 
@@ -128,7 +128,7 @@ export async function compactLog(
   }
 }
 
-/** Resolves with the offset at which the offset map filled up, or undefined if all keys fit. */
+/** Resolves with the offset at which the offset map became full, or with undefined if there was space for all keys. */
 async function noteKeys(
   services: LogServices,
   segments: readonly Segment[],

@@ -23,7 +23,7 @@ export interface CompactionRules {
   readonly isUnfinished: boolean
   /** Base offset of the active segment. */
   readonly activeOffset: Offset
-  /** The first offset that is unreplicated, belongs to an undecided transaction, or is not on disk yet. */
+  /** The first offset that is not replicated yet, not on disk yet, or part of an undecided transaction. */
   readonly stableOffset: Offset
   readonly nowMs: number
   readonly config: Pick<LogConfig, 'min.compaction.lag.ms' | 'max.compaction.lag.ms' | 'min.cleanable.dirty.ratio'>
@@ -32,7 +32,7 @@ export interface CompactionRules {
 export interface CompactionPlan {
   /** Base offset of the first segment that must not be compacted. */
   readonly endOffset: Offset
-  /** Ratio of cleanable dirty bytes to all bytes below `endOffset`. */
+  /** The cleanable dirty bytes, as a fraction of all bytes below `endOffset`. */
   readonly dirtyRatio: number
   readonly isDue: boolean
   /** How long the plan stays valid if there is no append or segment roll. May be Infinity. */

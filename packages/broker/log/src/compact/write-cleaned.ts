@@ -10,7 +10,7 @@ import { indexMaxTimestamp, type Segment } from '../segment/segment.ts'
 import type { RunningPass } from './compaction-pass.ts'
 import type { Throttler } from './throttler.ts'
 
-/** The file is synced each time this many bytes are written. Other syncs on the disk must wait for these bytes. */
+/** The number of bytes to write between syncs. Other syncs on the same disk have to wait for these bytes. */
 const SYNC_BYTES = 4 * 1024 * 1024
 
 interface CleaningOptions {

@@ -16,16 +16,16 @@ export interface ClaimDirectoriesOptions {
 }
 
 export interface ClaimedDirectories {
-  /** Returns the locks that are already held. It does not acquire them again. */
+  /** Returns the locks that this process already holds, instead of acquiring them again. */
   readonly locks: DirectoryLocks
   /** Call this after all writes to the directories have finished. */
   release(): Promise<void>
 }
 
 /**
- * Locks all directories of a node before any file is read or written, so that a second broker started on the same
- * directories cannot change anything. If the disk of a log dir has failed, the log manager handles the failure later,
- * unless the node cannot run without that dir.
+ * Locks all directories of a node before any file is read or written. A second broker that starts on the same
+ * directories therefore cannot change anything. If a log dir's disk has failed, the log manager handles the failure
+ * later, unless the node cannot run without that dir.
  */
 export async function claimDirectories(options: ClaimDirectoriesOptions): Promise<ClaimedDirectories> {
   const { directories, metadataDirectory, locks } = options
@@ -72,7 +72,7 @@ async function claim(
   return lock
 }
 
-/** Checks the LevelDB lock of earlier versions, because their pid lock is invisible to other containers. */
+/** Detects earlier versions by their LevelDB lock, because their pid lock is invisible from other containers. */
 async function rejectEarlierVersion({ metadataDirectory, locks, fileSystem }: ClaimDirectoriesOptions): Promise<void> {
   const path = join(metadataDirectory, METADATA_LOG_LOCK)
   if ((await fileSystem.stat(path)) === undefined || !(await locks.isHeld(path))) return

@@ -8,7 +8,7 @@ type Mark =
   | 'used'
   /** The dir was offline, and its logs may have been recreated in other dirs. */
   | 'missed'
-  /** The dir was found empty after it had been used, so its logs are lost. */
+  /** The dir was in use but was later found empty, so its logs are lost. */
   | 'lost'
 
 /**
@@ -38,7 +38,7 @@ export class DirHistory {
     return this.#marks.has(lineOf('missed', dir))
   }
 
-  /** Log dirs with this mark, oldest mark first. */
+  /** Returns the log dirs that have this mark, in the order in which they were marked. */
   dirsWith(mark: Mark): string[] {
     return Array.from(this.#marks)
       .filter((line) => line.startsWith(`${mark} `))
@@ -72,7 +72,7 @@ export class DirHistory {
     })
   }
 
-  /** Call this when all dirs are online and no log has two copies. Only logs errors, as stale marks are harmless. */
+  /** Call this when all dirs are online and no log has two copies. Errors are just logged. Stale marks are safe. */
   forgetMissed(logger: Logger): Promise<void> {
     const changing = this.#change((marks) => {
       for (const dir of this.dirsWith('missed')) marks.delete(lineOf('missed', dir))

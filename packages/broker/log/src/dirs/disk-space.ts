@@ -16,13 +16,13 @@ export interface DiskSpaceOptions {
 }
 
 /**
- * Tracks the free disk space of a log dir. When free space falls below a reserve, produce requests are rejected so that
- * deletes, retention, compaction, metadata changes and restarts still work. Leaders and coordinators may use half of
- * the reserve for internal writes, because those writes are small or have already been agreed on.
+ * Tracks the free disk space of a log dir. When free space falls below a reserve, produce requests are rejected. The
+ * reserve keeps deletes, retention, compaction, metadata changes and restarts working. Leaders and coordinators may use
+ * half of the reserve for internal writes, because those writes are small or have already been agreed on.
  */
 export class DiskSpace {
   readonly #options: DiskSpaceOptions
-  /** The last measured value, minus the bytes that were appended after the measurement. */
+  /** The free space at the last measurement, minus the bytes appended since then. */
   #freeBytes = Infinity
   #isLow = false
   #unwrittenBytes = 0
@@ -44,7 +44,7 @@ export class DiskSpace {
     return this.#isLow ? 'short' : 'enough'
   }
 
-  /** Whether produce requests are rejected. */
+  /** Whether produce requests are being rejected for lack of disk space. */
   get isShort(): boolean {
     return this.room !== 'enough'
   }
@@ -90,7 +90,7 @@ export class DiskSpace {
     return this.#isLow ? this.#explain('reads and deletes still work') : undefined
   }
 
-  /** Like `clientRefusal`, for internal writes by leaders and coordinators. */
+  /** Like `clientRefusal`, but for internal writes by leaders and coordinators. */
   ownRefusal(): string | undefined {
     const { reservedBytes } = this.#options
     if (this.isFull) return this.#explainFull()

@@ -1,5 +1,5 @@
 export interface DirectoryLock {
-  /** Explains why the lock does not work across containers. Undefined if the lock works across containers. */
+  /** Explains why the lock does not work across containers. Undefined if it has no such limitation. */
   readonly weakness?: string
   release(): Promise<void>
 }

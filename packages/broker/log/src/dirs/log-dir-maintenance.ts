@@ -33,7 +33,7 @@ export class LogDirMaintenance {
   readonly #context: MaintenanceContext
   readonly cleaner: LogCleaner
   #scrubber: Scrubber | undefined
-  /** When retention last ran because of low disk space. */
+  /** The last time that low disk space triggered retention. */
   #retainedMs = -Infinity
   #notifiedSpace: DiskSpaceState = 'enough'
 
@@ -56,7 +56,7 @@ export class LogDirMaintenance {
     if (isCompacted(log.config) && log.segmentCount > 1) this.cleaner.note(log.toCompact())
   }
 
-  /** Resolves when the cleaner and the scrubber no longer use any files. */
+  /** Resolves when the cleaner and the scrubber have stopped using files. */
   async close(): Promise<void> {
     await Promise.all([this.cleaner.close(), this.#scrubber?.close()])
   }
@@ -66,7 +66,7 @@ export class LogDirMaintenance {
     for (const log of this.#dir.logs) this.noteCleanable(log)
   }
 
-  /** Applies retention as soon as disk space runs low, and repeats it frequently until space is available. */
+  /** Applies retention as soon as disk space runs low. Keeps applying it frequently until space is available. */
   async #checkDiskSpace(): Promise<void> {
     const { diskSpace } = this.#dir
     await diskSpace.measure()

@@ -38,7 +38,7 @@ import type { DirectoryLock } from './locks.ts'
 import { LogDirCheckpoints, type SavedOffsets } from './log-dir-checkpoints.ts'
 import { LogDirMaintenance, type MaintenanceContext } from './log-dir-maintenance.ts'
 
-/** Timeout for querying a disk, which may hang. */
+/** The timeout for querying a disk. It is needed because the disk may hang. */
 const DESCRIBE_MS = 1000
 
 const CLOSE_CONCURRENCY = 16
@@ -52,7 +52,7 @@ const WRITERS_BEHIND = 2
 const behindFactor = (logs: number): number => Math.min(4, Math.max(1, Math.floor(logs / 32)))
 const BEHIND_MS = 500
 const BEHIND_BYTES = 4 * 1024 * 1024
-/** The delay between erasing records and purging the journal. A purge syncs many logs, so erasures share one. */
+/** The delay between erasing records and purging the journal. Purges are batched because each one syncs many logs. */
 const PURGE_DELAY_MS = 30_000
 
 /** Shared by all log dirs of a broker. */
@@ -92,13 +92,13 @@ export interface LogToOpen {
   readonly config: LogConfig
 }
 
-/** One log dir: its logs, checkpoints and journal. Dirs are independent, so a hanging disk blocks only its own dir. */
+/** Manages the logs, checkpoints and journal of one log dir. A hung disk does not block the other log dirs. */
 export class LogDir implements LogHost {
   readonly path: string
   readonly lock: DirectoryLock
   readonly diskSpace: DiskSpace
   readonly cleanEpoch: number | undefined
-  /** The moves into this dir that were unfinished when the previous run ended, by partition directory name. */
+  /** The unfinished moves into this log dir from the previous run, keyed by partition directory name. */
   readonly futures: Map<string, FutureDirectory>
   readonly flusher: FlushScheduler
   readonly journal: Journal
@@ -193,7 +193,7 @@ export class LogDir implements LogHost {
     return this.#logs.size + this.#unopened.size + this.#expected.size
   }
 
-  /** The partitions that were found at startup, have a known topic id, and have not been opened. */
+  /** Lists the partitions that were found at startup with a topic id and have not been opened yet. */
   get unopened(): LogIdentity[] {
     const identities: LogIdentity[] = []
     for (const [name, topicId] of this.#unopened) {
@@ -222,7 +222,7 @@ export class LogDir implements LogHost {
     return this.#logs.get(name)?.identity.topicId ?? this.#unopened.get(name)
   }
 
-  /** Sets aside the directory of an earlier topic with this name, in case that topic was deleted by mistake. */
+  /** Renames and keeps the directory of an earlier topic with this name, in case it was deleted by mistake. */
   async setAsideSameName(name: string, identity: LogIdentity): Promise<void> {
     const topicId = this.topicIdOf(name)
     if (topicId === undefined || topicId === identity.topicId) return
@@ -237,8 +237,8 @@ export class LogDir implements LogHost {
   }
 
   /**
-   * Removes the checkpoint entries of a log whose directory is gone, and returns the checkpointed end offset. Otherwise
-   * the stale entries would make the replacement log look damaged after a crash.
+   * Removes the checkpoint entries of a log whose directory is gone. Returns the checkpointed end offset. Stale entries
+   * would make the replacement log look damaged after a crash.
    */
   async forgetMissing(name: string): Promise<number | undefined> {
     const endOffset = this.#missing.get(name)
@@ -328,7 +328,7 @@ export class LogDir implements LogHost {
     await this.#checkpoints.forget(name)
   }
 
-  /** Removes a directory that was found at startup, if nothing was ever written to it. */
+  /** Removes a directory that was found at startup. Does nothing if anything was ever written to the directory. */
   async removeUnwritten(name: string): Promise<void> {
     const { fileSystem } = this.#context.services
     const path = join(this.path, name)
@@ -403,7 +403,7 @@ export class LogDir implements LogHost {
     if (!this.has(name)) await this.#checkpoints.forget(name)
   }
 
-  /** Durably takes over a log copied from another dir. Call `adopt` once the source dir has released the log. */
+  /** Durably takes over a log that was copied from another dir. Call `adopt` after that dir has released the log. */
   async receive(
     name: string,
     copy: { readonly directory: string; readonly topicId: TopicId; readonly offsets: SavedOffsets }
@@ -433,7 +433,7 @@ export class LogDir implements LogHost {
     this.#logs.delete(name)
   }
 
-  /** Removals run one at a time because there may be thousands. The next startup removes any that remain. */
+  /** Directories are removed one at a time, because there may be thousands. The next startup removes the rest. */
   #removeDirectory(path: string): Promise<void> {
     return this.#removing.run(async () => {
       if (!this.#background.isStopped) await this.#context.services.fileSystem.removeDirectory(path)
@@ -463,7 +463,7 @@ export class LogDir implements LogHost {
     for (const log of logs) log.takeOffline(failure)
   }
 
-  /** Closes the logs of the dir and unlocks it. A hanging dir does not prevent other dirs from closing. */
+  /** Closes the logs in this dir and unlocks the dir. A hung dir does not prevent other dirs from closing. */
   async close(brokerEpoch: number): Promise<void> {
     this.#background.stop()
     try {
@@ -536,7 +536,7 @@ export class LogDir implements LogHost {
     this.maintenance.noteCleanable(log)
   }
 
-  /** Saves leader epochs one log at a time, so that flushes are not delayed after a failover of many partitions. */
+  /** Saves leader epochs one log at a time, so that a failover of many partitions does not delay flushes. */
   noteEpochs(log: FilePartitionLog): void {
     this.#epochsToSave.add(log)
     if (this.#savingEpochs) return
@@ -567,7 +567,7 @@ export class LogDir implements LogHost {
       directory: this.path,
       fileBytesMax: settings['log.journal.file.bytes'],
       repeat: (work) => services.repeat(this.path, work),
-      // If the log is missing, it was deleted or set aside.
+      // If the log is missing, its directory was deleted or renamed.
       settle: (name) => this.#logs.get(name)?.settle() ?? Promise.resolve(true),
       onCommit: (bytes, grownBytes) => {
         commits.inc()

@@ -50,7 +50,7 @@ export async function openLogDirs(context: LogDirContext): Promise<OpenedLogDirs
     if (dirs.length === 0 && first !== undefined) throw fatalFailure(first, 'last')
     const metadataDirectory = settings.metadataDirectory ?? settings.directories[0]!
     const history = await DirHistory.load(services.fileSystem, join(metadataDirectory, DIR_HISTORY_FILE))
-    // If the metadata log is lost, the history is lost with it, and the other nodes treat this node as new.
+    // If the metadata log is lost, so is the history. The other nodes then treat this node as new.
     const others = dirs.filter(({ path }) => path !== metadataDirectory)
     await history.begin(others.map(({ path }) => ({ path, isEmpty: empty.has(path) })))
     return { dirs, history, gone: goneDirs(history, settings) }
@@ -110,7 +110,7 @@ async function lockAndRead(path: string, { settings, services }: LogDirContext):
   }
 }
 
-/** Whether a file with this name can also exist on a disk that the broker has never used. */
+/** Whether a file with this name is normal even on a disk that the broker has never used. */
 function isHousekeepingFile(name: string): boolean {
   return name.startsWith(LOCK_FILE) || name === 'lost+found' || name === BROKERS_DIRECTORY
 }

@@ -3,7 +3,7 @@ import type { LogDir } from './log-dir.ts'
 /** The wildcard for all log dirs in `cordoned.log.dirs`. */
 const ALL = '*'
 
-/** Decides in which log dir a new log is created. */
+/** Chooses the log dir for a new log. */
 export class Placement {
   /** `cordoned.log.dirs` (KIP-1066) */
   cordoned: readonly string[] = []
@@ -24,7 +24,7 @@ export class Placement {
     this.#wanted.delete(name)
   }
 
-  /** Picks the requested dir or the least used one. Cordoned dirs are a last resort, for manual assignments. */
+  /** Picks the requested dir or the least used one. Cordoned dirs are used as a last resort in manual assignments. */
   choose(dirs: readonly LogDir[], name: string): LogDir | undefined {
     const wanted = this.#wanted.get(name)
     this.#wanted.delete(name)

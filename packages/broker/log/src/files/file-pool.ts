@@ -12,7 +12,7 @@ export interface FilePoolOptions {
   readonly fileSystem: FileSystem
   readonly scheduler: Scheduler
   readonly openMax: number
-  /** Each log dir gets an equal share of the open-file limit, so that a hanging disk cannot use all of it. */
+  /** Each log dir gets an equal share of the open-file limit, so that one hung disk cannot use up the whole limit. */
   readonly dirOf: (path: string) => string | undefined
   readonly dirs: number
   /** A file is closed after it has been idle for this long. */

@@ -70,7 +70,7 @@ export function logDirFinder(dirs: readonly string[]): LogDirFiles['dirOf'] {
 /** The operations that make records durable. Their reserved slots let them bypass thousands of other operations. */
 const RECORD_WRITES: ReadonlySet<FileOperation['kind']> = new Set(['write', 'sync', 'truncate'])
 
-/** Number of concurrent operations reserved for `RECORD_WRITES`, no matter how many other operations are waiting. */
+/** This many concurrent operations are reserved for `RECORD_WRITES`, no matter how many others are waiting. */
 const RESERVED_FOR_RECORDS = 2
 
 /**
@@ -92,7 +92,7 @@ export function boundedFiles(inner: FileSystem, dirOf: LogDirFiles['dirOf'], ope
 const LOSSY_SYNC_CODES: ReadonlySet<TransientErrorCode> = new Set(['ENOSPC', 'EDQUOT', 'ENOMEM'])
 
 /**
- * Keeps retrying operations that fail because of a resource shortage. All operations are safe to retry because
+ * Keeps retrying operations that fail because of a resource shortage. Every operation is safe to retry, because file
  * positions are absolute. `mayWait` decides whether an operation on a path may wait for disk space.
  */
 function retriedFiles(

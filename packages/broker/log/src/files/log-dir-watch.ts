@@ -2,7 +2,7 @@ import { asError, type FileHandle, type FileSystem, transientErrorCode } from '@
 import { errorCode, DirectoryLockedError, LogDirOfflineError } from '../errors.ts'
 import { type FileOperation, type OperationWrapper, wrapFile, wrapFileSystem } from './wrap-files.ts'
 
-/** Errors that affect a single path. Deleting a log's directory by hand fails that log, but not the log dir. */
+/** These errors affect only one path. If someone deletes a log's directory, the log fails but its log dir does not. */
 const NAME_CODES: ReadonlySet<string> = new Set(['ENOENT', 'ENOTDIR', 'EISDIR', 'EEXIST', 'ENOTEMPTY', 'ENAMETOOLONG'])
 
 /** Read-only operations. An unreadable sector does not mean that the entire disk has failed. */
@@ -12,7 +12,7 @@ export function isDiskFailure(error: unknown): boolean {
   return isLastingError(error) && !NAME_CODES.has(errorCode(error)!)
 }
 
-/** Whether a startup error makes a log dir unusable. Temporary errors, such as a full disk, abort startup instead. */
+/** Whether a startup error makes a log dir unusable. A temporary error, such as a full disk, aborts startup instead. */
 export function isUnusable(error: unknown): boolean {
   if (error instanceof DirectoryLockedError) return false
   return error instanceof LogDirOfflineError || isLastingError(error)

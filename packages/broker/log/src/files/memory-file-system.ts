@@ -354,7 +354,7 @@ function survivingFile(file: File, options: CrashOptions): File {
   return durableFile(data)
 }
 
-/** Uses two buffers, because writes modify the live contents in place and must not affect the synced contents. */
+/** The live and synced contents use separate buffers, because writes modify the live contents in place. */
 function durableFile(bytes: Buffer): File {
   const size = bytes.length
   const synced = Buffer.from(bytes)
@@ -375,7 +375,7 @@ function tornData(synced: Buffer, current: Buffer, random: Random, tear: CrashOp
   return torn
 }
 
-/** Restores the previous contents of a sector, with zeros where the file was shorter. Synced bytes are unchanged. */
+/** Restores a sector's previous contents. Bytes beyond the old file size become zeros. Synced bytes do not change. */
 function loseSector(torn: Buffer, synced: Buffer, start: number): void {
   const end = Math.min(start + SECTOR_BYTES, torn.length)
   torn.fill(0, Math.max(start, Math.min(synced.length, end)), end)

@@ -5,7 +5,7 @@ import { Coalesced } from '../concurrency.ts'
 export interface SurveyedFile {
   readonly size: number
   readonly modifiedMs: number
-  /** The first bytes of the file, or all of a small file. This may be empty if the directory has many files. */
+  /** The first bytes of the file, or the entire file if it is small. May be empty if the directory has many files. */
   readonly head: Uint8Array
 }
 
@@ -63,7 +63,7 @@ export class SurveyedFiles {
     }
   }
 
-  /** Runs a task that reads most of a directory. `logs` is the number of logs in the enclosing log dir. */
+  /** Runs a task that reads most of a directory. `logs` is the number of logs in the parent log dir. */
   async during<Value>(
     directory: string,
     { logs }: { readonly logs: number },

@@ -8,13 +8,13 @@ import { dueMark, placeMark } from './recovery-mark.ts'
 import { identifyDirectory, persistIndexes, saveEpochs, writeSnapshot } from './save-log.ts'
 import { syncSegment, rewriteSegment } from './rewrite-segment.ts'
 
-/** Pending index entries are written once this many have accumulated, so that little is rebuilt after a crash. */
+/** Pending index entries are written once this many have accumulated. This limits the rebuild work after a crash. */
 const INDEX_ENTRIES_PENDING_MAX = 1024
-/** After a read from its files, a log is considered to have readers for this long. */
+/** A log counts as having readers for this long after its files were last read. */
 const READER_IDLE_MS = 60_000
 
 export interface FlushOptions {
-  /** Makes the data durable in the log's own files, even if acknowledgements do not require it. */
+  /** If true, the data is synced to the log's own files even if no acknowledgement requires that. */
   readonly sync: boolean
   readonly onProgress: () => void
 }
@@ -47,7 +47,7 @@ export async function flushBeforeClose(state: LogState, services: LogServices, o
   const active = activeSegment(state)
   indexMaxTimestamp(active)
   await persistIndexes(active, services, { sync: true })
-  // An empty log that was never written to has no segment file, so the next startup would remove its snapshot.
+  // A log that has never been written to has no segment file, so the next startup would remove its snapshot.
   if (state.snapshotOffset !== state.logEndOffset && active.nameDurable) {
     const snapshot = encodeProducerSnapshot([...state.producers.entries()])
     await writeSnapshot(state, services, { endOffset: state.logEndOffset, snapshot })
@@ -55,7 +55,7 @@ export async function flushBeforeClose(state: LogState, services: LogServices, o
   await saveEpochs(state, services)
 }
 
-/** Writes data that is only in the journal to the log's own file. Needs exclusive access to the log's files. */
+/** Writes journaled data to the log's own file. The caller must have exclusive access to the log's files. */
 export async function writeBehind(state: LogState, services: LogServices): Promise<void> {
   const segment = activeSegment(state)
   if (segment.writtenBytes < segment.durableBytes)
@@ -87,7 +87,7 @@ export function advance(state: LogState, offset: Offset, synced: boolean): void 
   invariant(false, 'the flushed offset must not exceed the appended offset', { log: state.directory })
 }
 
-/** Writes the batches of a segment that are only in memory, up to position `to` in its file. */
+/** Writes a segment's unwritten batches to its file, up to file position `to`. */
 async function writeSegment(
   state: LogState,
   services: LogServices,

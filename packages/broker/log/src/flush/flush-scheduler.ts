@@ -8,7 +8,7 @@ export interface Flushable {
   flushToJournal?(done: (isDurable: boolean) => void): void
 }
 
-/** A log's place in a scheduler. Logs keep their ticket, because a lookup for each append would be costly. */
+/** A log's entry in a flush scheduler. Each log keeps its ticket, because a lookup on every append would be costly. */
 export class FlushTicket {
   readonly scheduler: FlushScheduler
   readonly log: Flushable
@@ -73,7 +73,7 @@ export class FlushScheduler {
     } else if (this.#delay === undefined) this.#wait(0, delay.ms)
   }
 
-  /** Keeps waiting if the delay has increased because more logs have joined. */
+  /** Extends the wait if additional logs have increased the delay. */
   #wait(waitedMs: number, delayMs: (logs: number) => number): void {
     const totalMs = delayMs(this.#active)
     if (totalMs <= waitedMs) return this.#assign()

@@ -7,7 +7,7 @@ import type { Segment } from '../segment/segment.ts'
 import { advance } from './flush-log.ts'
 import { isMarkDue } from './recovery-mark.ts'
 
-/** Maximum size of a log's flush that may go through the journal. */
+/** A log's flush may go through the journal only if it is at most this size. */
 const JOURNAL_BYTES_MAX = 128 * 1024
 
 /**
@@ -80,7 +80,7 @@ export class JournalFlush implements JournalWriter {
   written(error: Error | undefined): void {
     const { state, files, onFlushed } = this.#log
     if (error !== undefined) {
-      // After a resource shortage, the retry is left to the flush that writes the log's own files.
+      // After a resource shortage, do not retry here. The flush to the log's own files will retry.
       if (transientErrorCode(error) === undefined) files.fail(error)
       return this.#end(false)
     }

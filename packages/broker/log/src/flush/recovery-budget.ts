@@ -5,9 +5,9 @@ export interface Markable {
 }
 
 /**
- * Limits the total number of bytes that crash recovery must check across all logs. Recovery reads the whole of any log
- * that is smaller than the recovery mark interval, and there may be many such logs. When the limit is exceeded, the log
- * with the most unchecked bytes gets a mark.
+ * Limits the total number of bytes that crash recovery must check across all logs. If a log is smaller than the
+ * recovery mark interval, recovery reads all of it, and there may be many such logs. When the limit is exceeded, the
+ * log with the most unchecked bytes gets a recovery mark.
  */
 export class RecoveryBudget {
   readonly #bytesMax: number
@@ -18,7 +18,7 @@ export class RecoveryBudget {
     this.#bytesMax = bytesMax
   }
 
-  /** Bytes that crash recovery would have to check now, excluding logs with a pending mark. */
+  /** The bytes that crash recovery would have to check now. Logs with a pending recovery mark are excluded. */
   get totalBytes(): number {
     return this.#total
   }

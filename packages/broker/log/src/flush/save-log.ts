@@ -32,7 +32,7 @@ export async function persistIndexes(
   const persist = async (index: IndexFile): Promise<void> => {
     // Recovery cannot detect lost transaction index entries, so this index is never written without a sync.
     if (index === transactionIndex && !options.sync) return
-    // Kafka's tools expect a complete segment to have an offset index and a time index, even if the indexes are empty.
+    // Kafka's tools expect every complete segment to have an offset index and a time index, even if they are empty.
     const mayBeMissing = index === transactionIndex || !options.sync || segment.sizeBytes === 0
     if (index.count === 0 && mayBeMissing) return
     await services.files.use(index.path, 'create', (file) =>

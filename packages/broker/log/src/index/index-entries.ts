@@ -4,7 +4,7 @@ const FIRST_CAPACITY = 8
 /** A buffer shared by all empty indexes. Each idle log has six empty indexes. */
 const NOTHING = Buffer.alloc(0)
 
-/** Fixed-size index entries, sorted by their first field, in one buffer that grows by doubling. */
+/** Holds fixed-size index entries, sorted by their first field. They share one buffer, which doubles when full. */
 export class IndexEntries {
   readonly entryBytes: number
   #bytes: Buffer

@@ -99,7 +99,7 @@ export class IndexFile {
     }
   }
 
-  /** Replaces an invalid file's entries with those of `rebuilt`. Stops at the first that satisfies `isPending`. */
+  /** Replaces an invalid file's entries with those of `rebuilt`, up to the first entry that `isPending` matches. */
   replaceLoaded(rebuilt: IndexFile, isPending: (buffer: Buffer, at: number) => boolean): void {
     const entries = new IndexEntries(this.entryBytes)
     entries.append(rebuilt.pending)

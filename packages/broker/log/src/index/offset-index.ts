@@ -25,7 +25,7 @@ export interface OffsetEntry {
   readonly position: number
 }
 
-/** Returns the entry at which a search for `offset` starts, if any. Load the index first if `canLocate` is false. */
+/** Returns the entry from which to search for `offset`, if any. Load the index first if `canLocate` is false. */
 export function entryFor(index: IndexFile, offset: Offset, baseOffset: Offset): OffsetEntry | undefined {
   return floorEntry(index.pending, offset, baseOffset) ?? floorEntry(index.loaded, offset, baseOffset)
 }

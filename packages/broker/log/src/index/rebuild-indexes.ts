@@ -9,7 +9,7 @@ import { readTimeEntry } from './time-index.ts'
 const INTERVAL_BYTES = 4096
 
 /**
- * Rebuilds the invalid indexes of a segment in memory, from its batches. Pending entries are correct and are kept.
+ * Rebuilds a segment's invalid indexes in memory by reading its batches. Pending entries are correct, so they are kept.
  * Resolves with a segment object built from the batches. Rejects with a CorruptLogError if the batches are damaged.
  */
 export async function rebuildIndexes(services: LogServices, segment: Segment): Promise<Segment> {

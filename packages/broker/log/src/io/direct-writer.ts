@@ -8,7 +8,7 @@ const BLOCK_BYTES = 4096
 /** Below this size, the two extra writes for the unaligned ends cost more than direct I/O saves. */
 const DIRECT_BYTES_MIN = 192 * 1024
 const STAGE_BYTES = HUGE_PAGE_BYTES / 2
-/** Each file needs a second descriptor. With this limit, they all fit into the broker's descriptor reserve. */
+/** Each file needs a second descriptor. This limit keeps the extra descriptors within the broker's reserve. */
 const FILES_MAX = 16
 /** ext4 and XFS keep direct and buffered access to one file coherent. The values are from statfs(2). */
 const FILE_SYSTEM_TYPES: ReadonlySet<number> = new Set([0xef53, 0x58465342])

@@ -9,10 +9,10 @@ interface BlockCounts {
   readonly bavail: number
 }
 
-/** If the transfer size is at most one page, it is also the unit of the block counts. */
+/** If the transfer size is at most one page, the block counts use the transfer size as their unit. */
 const PAGE_BYTES = 4096
 
-/** The units that `stat` has reported, by path. */
+/** Caches the units that `stat` has reported, by path. */
 const knownUnits = new Map<string, Promise<number | undefined>>()
 
 export async function diskSpace(

@@ -8,7 +8,7 @@ export type FileLock =
   | { readonly type: 'taken'; release(): Promise<void> }
   /** Another process, possibly in another container, holds the lock. */
   | { readonly type: 'held' }
-  /** The file system supports no locks (like some network mounts), or it supports neither symbolic nor hard links. */
+  /** The file system has no locks (as on some network mounts), or it supports neither symbolic nor hard links. */
   | { readonly type: 'unsupported'; readonly reason: string }
 
 const NO_LOCKS = /No locks available|not supported|not implemented/i
@@ -17,7 +17,7 @@ const DIRECTORY_PREFIX = '.lock-'
 /** A directory this old cannot belong to a process that is still acquiring the lock. */
 const ABANDONED_MS = 600_000
 
-/** Whether an error means that the user or the file system cannot create links. */
+/** Whether an error means that links cannot be created, either by this user or on this file system. */
 export function isLinkRefused(error: unknown): boolean {
   return ['EPERM', 'EACCES', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EISDIR'].includes(errorCode(error) ?? '')
 }
@@ -35,7 +35,7 @@ export function isLinkRefused(error: unknown): boolean {
 export async function lockFile(path: string): Promise<FileLock> {
   const Level = await loadLevel()
   try {
-    // Surfaces the original OS error if the file is not writable.
+    // Opening the file surfaces the original OS error if the file is not writable.
     await (await fs.open(path, 'a')).close()
   } catch (error) {
     // On Windows, LevelDB locks a file by opening it exclusively.

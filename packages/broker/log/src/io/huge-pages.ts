@@ -53,7 +53,7 @@ function allocate({ ffi, libc: { functions } }: Native): Buffer | undefined {
 
 function load(): Native | null {
   if (process.platform !== 'linux' || !['x64', 'arm64'].includes(process.arch)) return null
-  // Node warns that the module is experimental. That line is not JSON, and an operator could not act on it.
+  // Node would print a warning that the module is experimental. It is not JSON, and an operator could not act on it.
   // oxlint-disable-next-line typescript/unbound-method -- it is only stored and put back
   const { emitWarning } = process
   process.emitWarning = () => {}

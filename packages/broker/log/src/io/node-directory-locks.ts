@@ -6,7 +6,7 @@ import { LOCK_FILE, LOCK_HOLDER_FILE, SYSTEM_LOCK_FILE } from '../layout.ts'
 import { lockFile } from './file-lock.ts'
 import { lockedBy, takePidLock } from './pid-lock.ts'
 
-/** The directories that this process has locked, by device and inode. The OS would let the process lock them again. */
+/** The directories that this process has locked, by device and inode. The OS lets one process lock a file twice. */
 const held = new Set<string>()
 
 /** Takes an OS lock on each directory, as well as the pid lock that earlier versions use. */
@@ -65,7 +65,7 @@ async function takeBoth(directory: string): Promise<{ readonly weakness?: string
   }
 }
 
-/** Returns the lock holder's description of itself. In a container, the host name is the container id. */
+/** Returns the description that the lock holder wrote. In a container, the host name is the container id. */
 async function holderOf(path: string): Promise<string> {
   const text = await fs.readFile(path, 'utf8').catch(() => '')
   return text.trim() || 'another process, perhaps in another container'

@@ -25,7 +25,7 @@ const CREATE_FLAGS = fs.constants.O_RDWR | fs.constants.O_CREAT
 
 const openFlags = { read: 'r', write: 'r+', create: CREATE_FLAGS, durable: CREATE_FLAGS | fs.constants.O_DSYNC }
 
-/** Uses raw descriptors with callbacks, which cost half as much per operation as Node's FileHandle objects. */
+/** Uses raw file descriptors and callbacks. An operation costs half as much as with Node's FileHandle objects. */
 export const nodeFileSystem: FileSystem = {
   async open(path, mode) {
     if (mode === 'durable' && !hasDurableFlag()) return syncAfterWrites(await nodeFileSystem.open(path, 'create'))
@@ -116,7 +116,7 @@ function opened(path: string, flags: string | number): Promise<number> {
   return settled((done) => fs.open(path, flags, 0o644, done))
 }
 
-/** Whether the file has another hard link. Returns true if unsure, since links are counted again before a write. */
+/** Whether the file has another hard link. Returns true when in doubt, since links are recounted before a write. */
 function isShared(descriptor: number): Promise<boolean> {
   return new Promise((resolve) => {
     fs.fstat(descriptor, (error, found) => resolve(error !== null || found.nlink > 1))

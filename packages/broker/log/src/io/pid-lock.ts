@@ -4,7 +4,7 @@ import { isLinkRefused } from './file-lock.ts'
 
 const ATTEMPTS = 5
 
-/** Creates a pid file, which blocks earlier versions in the same PID namespace. Takes over a dead process's lock. */
+/** Creates a pid file to lock out earlier versions in the same PID namespace. Takes the lock if its owner is dead. */
 export async function takePidLock(directory: string, path: string): Promise<void> {
   const own = `${path}.${process.pid}`
   await fs.writeFile(own, await describeProcess(process.pid))

@@ -6,7 +6,7 @@ import { encodeBlock, type JournalEntry } from './journal-block.ts'
 
 /** Largest payload of a block, unless a single entry is larger. */
 const BLOCK_BYTES_MAX = 32 * 1024 * 1024
-/** Number of logs that are synced concurrently to release a journal file. */
+/** How many logs are synced concurrently when a journal file is being released. */
 const CHECKPOINT_CONCURRENCY = 2
 /**
  * A new file is preallocated with zeros in steps. A step is this size or a fraction of the maximum file size, whichever
@@ -66,16 +66,16 @@ export class Journal {
   #waiting: Waiting[] = []
   #running: Promise<void> | undefined
   #file: JournalFile | undefined
-  /** The previous file, while it is still needed. */
+  /** The previous file. It is kept for as long as it is needed. */
   #full: JournalFile | undefined
   #checkpoint: Promise<void> | undefined
   #sequence = 0
   /** True if a released file is available for reuse. */
   #hasSpare = false
-  /** Logs whose batches may still be in a journal file, including voided entries and old blocks of a reused file. */
+  /** Logs that may still have batches in a journal file. Invalidated entries and a reused file's old blocks count. */
   #written = new Set<string>()
   #isPurgeDue = false
-  /** True if the last write failed. The next block reuses the sequence and must overwrite the failed block. */
+  /** True if the last write failed. The next block reuses the sequence number and must overwrite the failed block. */
   #hasFailedBlock = false
   #failure: Error | undefined
   #closed = false
@@ -116,7 +116,7 @@ export class Journal {
     return this.#written.has(name)
   }
 
-  /** Removes all current journal files once their data is durable elsewhere, so that no erased records survive. */
+  /** Removes all current journal files once their data is durable elsewhere. No copy of an erased record remains. */
   purge(): void {
     this.#isPurgeDue = true
     this.#running ??= this.#run()
@@ -131,8 +131,8 @@ export class Journal {
   }
 
   async #run(): Promise<void> {
-    // Logs share a block if their flushes started together. They all get here within one microtask, so there is no need
-    // to delay the write until the next event-loop iteration.
+    // Logs whose flushes started together share a block. They all reach this point within one microtask, so the write
+    // does not need to wait for the next event-loop iteration.
     await Promise.resolve()
     while (this.#waiting.length > 0) {
       const group = takeBlock(this.#waiting)
@@ -234,7 +234,7 @@ export class Journal {
       if (!settled || this.#closed) return
       await repeat(() => fileSystem.rename(file.path, join(directory, JOURNAL_SPARE_FILE)))
       if (!keepsSpare) await fileSystem.remove(join(directory, JOURNAL_SPARE_FILE))
-      // Sync before forgetting the file. Until the removal is durable, a truncation must still invalidate its entries.
+      // Sync before forgetting the file. A truncation must invalidate the file's entries until the removal is durable.
       await fileSystem.syncDirectory(directory)
       this.#hasSpare = keepsSpare
       this.#full = undefined

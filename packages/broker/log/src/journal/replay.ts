@@ -32,7 +32,7 @@ interface JournalSurvey {
   readonly damagedAt: string | undefined
 }
 
-/** To limit memory use, the journal is replayed in parts of this size. A part may be larger by one block. */
+/** The journal is replayed in parts of this size to limit memory use. A part may exceed the size by one block. */
 const PART_BYTES = 64 * 1024 * 1024
 const CONCURRENT_LOGS = 4
 
@@ -62,7 +62,7 @@ export async function replayJournal(services: ReplayServices, directory: ReplayD
     })
   })
   if (damagedAt !== undefined) {
-    // Any log may have had records in the missing part.
+    // The missing part of the journal may have held records of any log.
     for (const name of directory.partitions.keys()) damages.set(name, damage(name, `${damagedAt} is damaged`))
   }
   for (const [name, found] of damages) {
@@ -174,7 +174,7 @@ async function replayParts(
   await replay(part)
 }
 
-/** Resolves with the reason if the log's file is still incomplete after the replay. */
+/** If the log's file is still incomplete after the replay, resolves with the reason. */
 async function replayLog(
   { fileSystem }: ReplayServices,
   directory: ReplayDirectory,

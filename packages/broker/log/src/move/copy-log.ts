@@ -74,7 +74,7 @@ export class LogCopy {
     }
   }
 
-  /** Makes the copy durable and identical to the log, including journaled data. Needs exclusive access to the files. */
+  /** Makes the copy durable and identical to the log, including journaled data. Requires exclusive file access. */
   async complete(): Promise<void> {
     const { fileSystem, files } = this.#services
     const { directory, segments } = this.#state
@@ -144,7 +144,7 @@ export class LogCopy {
     }
   }
 
-  /** Copies a small file in one piece, if it exists. */
+  /** Copies a small file with a single write. Does nothing if the file does not exist. */
   async #copyFile(path: string): Promise<void> {
     const content = await ignoreMissing(this.#services.fileSystem.readFile(path))
     if (content === undefined) return

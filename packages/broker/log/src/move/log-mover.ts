@@ -23,7 +23,7 @@ export interface LogMoverOptions {
   readonly logger: Logger
   /** Log directories in which operations fail instead of waiting for disk space. */
   readonly impatient: Set<string>
-  /** Called when a log dir fails and may already contain the copy of a log. */
+  /** Called when a log dir fails, if that dir may already contain the copy of a log. */
   readonly onDoubt: (dir: LogDir) => Promise<void>
 }
 
@@ -79,7 +79,7 @@ export class LogMover {
       }))
   }
 
-  /** Resolves once the move is recorded durably. `directory` is set if the copy was started before a restart. */
+  /** Resolves once the move is recorded durably. `directory` is set if the move is resuming after a restart. */
   async begin(log: FilePartitionLog, { from, to, directory }: MoveOrder): Promise<void> {
     const name = basename(log.directory)
     const path = directory ?? (await to.createFuture({ name, topicId: log.identity.topicId }))
@@ -129,7 +129,7 @@ export class LogMover {
     void this.#work().finally(() => (this.#working = false))
   }
 
-  /** Continues each move until it finishes or has to wait. */
+  /** Works on each move until the move finishes or has to wait. */
   async #work(): Promise<void> {
     let waiting = 0
     while (waiting < this.#moves.size && !this.#closed) {

@@ -39,7 +39,7 @@ export function switchDir(
 
 interface Switchover extends DirSwitch {
   readonly name: string
-  /** Called in the same event-loop iteration in which the state of the log changes. */
+  /** Called in the same event-loop iteration as the change to the log's state. */
   readonly onArrival: () => void
 }
 

@@ -63,7 +63,7 @@ export async function abortedEntries(
   return entries
 }
 
-/** Returns true if no later index can contain further matches. */
+/** Returns true if later indexes cannot contain any more matches. */
 function collect(
   index: IndexFile,
   { from, to, found }: { readonly from: Offset; readonly to: Offset; readonly found: AbortedTransaction[] }

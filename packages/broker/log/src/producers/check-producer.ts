@@ -11,7 +11,7 @@ import {
   SEQUENCE_MODULUS
 } from './producer-entry.ts'
 
-/** Starting with this transaction.version, each transaction has its own producer epoch (KIP-890). */
+/** From this transaction.version on, each transaction has its own producer epoch (KIP-890). */
 const EPOCH_PER_TRANSACTION_VERSION = 2
 /** The maximum epoch. Only markers use it, and it cannot be bumped further. */
 const EPOCH_MAX = 32_767
@@ -27,9 +27,9 @@ export interface PostponedBatch {
  * and otherwise undefined. If the batch opens a transaction, `transactionVersion` is that transaction's version, if
  * known.
  *
- * A producer with no batches in the log may start with any sequence number (KIP-360), because retention may have
- * removed its batches or the topic may have been recreated. The same applies if an end marker is all that remains of
- * the producer. Apache Kafka rejects the batch in that case, and librdkafka treats the rejection as fatal.
+ * A producer that has no batches in the log may start with any sequence number (KIP-360), because retention may have
+ * removed its batches or the topic may have been recreated. The same applies if the log has only an end marker for the
+ * producer. Apache Kafka rejects the batch in that case, and librdkafka treats the rejection as fatal.
  */
 export function checkBatch(
   entry: ProducerEntry | undefined,
@@ -62,10 +62,10 @@ export function checkEpoch(
 }
 
 /**
- * Checks whether an end marker may be appended. Starting with transaction.version 2, a marker carries the transaction's
- * epoch plus one. A marker that carries the producer's current epoch has therefore arrived late, and would end the next
- * transaction. Such a marker is harmless if no transaction is open. It is then a retry by the coordinator, which may
- * write a marker twice.
+ * Checks whether an end marker may be appended. From transaction.version 2 on, a marker carries the transaction's epoch
+ * plus one. A marker with the producer's current epoch is therefore a late one, and it would wrongly end the next
+ * transaction. Such a marker is harmless if no transaction is open. In that case it is a retry by the coordinator,
+ * which may write a marker twice.
  */
 export function checkMarker(
   entry: ProducerEntry,

@@ -75,7 +75,7 @@ async function dropAbortedFrom(services: LogServices, segment: Segment, from: Of
   return true
 }
 
-/** Returns the producer state as of an offset. The log must be written to its files up to that offset. */
+/** Returns the producer state as of an offset. All batches before that offset must already be in the log's files. */
 export async function producersAt(
   state: LogState,
   services: LogServices,

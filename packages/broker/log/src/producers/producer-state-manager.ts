@@ -16,7 +16,7 @@ const NO_OFFSET = Offset(-1)
 
 /** Maximum number of producers for which a rejected batch is tracked. */
 const POSTPONED_MAX = 1_000
-/** Minimum time to track a rejected batch. This is librdkafka's default `delivery.timeout.ms`; Java's is shorter. */
+/** The minimum time to track a rejected batch: librdkafka's default `delivery.timeout.ms`, which exceeds Java's. */
 const POSTPONED_MS = 300_000
 
 interface CompletedTransaction {
@@ -39,7 +39,7 @@ export class ProducerStateManager {
   readonly #postponed = new SparseMap<ProducerId, PostponedBatch & { seenMs?: number }>()
   readonly #unknownGuard: Offset
 
-  /** `reloads` is the number of reloads so far. A reload invalidates all guards, as marker offsets are not saved. */
+  /** `reloads` counts the reloads so far. A reload invalidates all guards, because marker offsets are not saved. */
   constructor(reloads = 0) {
     this.#unknownGuard = Offset(-1 - reloads)
   }
@@ -84,7 +84,7 @@ export class ProducerStateManager {
     return entry === undefined ? undefined : checkMarker(entry, marker, transactionVersion)
   }
 
-  /** Returns the state of a producer's transaction in this partition, before the producer starts or continues one. */
+  /** Returns a producer's transaction state in this partition. Call it before a transaction starts or continues. */
   transactionOf(producer: {
     readonly producerId: ProducerId
     readonly producerEpoch: ProducerEpoch
@@ -100,7 +100,7 @@ export class ProducerStateManager {
     enterEpoch(entry, batch.producerEpoch)
     if (this.#postponed.size > 0) this.#postponed.delete(batch.producerId)
     const { batches } = entry
-    // `shift` would give up the array's first slot, so that nearly every append would have to reallocate the array.
+    // Avoid `shift`. It gives up the array's first slot, so nearly every append would have to reallocate the array.
     if (batches.length === REMEMBERED_BATCHES) {
       for (let at = 1; at < REMEMBERED_BATCHES; at++) batches[at - 1] = batches[at]!
       batches.pop()

@@ -15,7 +15,7 @@ import type { ProducerStateManager } from './producer-state-manager.ts'
 /** Control records are tiny and never compressed. */
 const CONTROL_BYTES_MAX = 4096
 
-/** Updates the producer state on leaders and followers and during recovery. Returns any aborted transaction. */
+/** Updates the producer state. Used by leaders, followers and recovery. Returns the aborted transaction, if any. */
 export function trackProducer(
   producers: ProducerStateManager,
   source: Buffer,
@@ -55,7 +55,7 @@ export function readEndMarker(source: Buffer, header: BatchHeader): EndMarker | 
   }
 }
 
-/** Returns the first record of a control batch, or undefined if the record is unreadable and has no known type. */
+/** Returns the first record of a control batch. Returns undefined if it is unreadable, since its type is unknown. */
 function controlRecord(source: Buffer, header: BatchHeader): KafkaRecord | undefined {
   if (header.count === 0) return undefined
   const bytes = source.subarray(header.position, header.position + batchBytesOf(source, header.position))

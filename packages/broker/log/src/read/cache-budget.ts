@@ -1,7 +1,7 @@
 import type { Offset } from '@gregor/base'
 import type { TailCache } from './tail-cache.ts'
 
-/** Multiplies a log's usual limit for the batches above the high watermark, which followers may still need. */
+/** Batches above the high watermark get this multiple of a log's usual limit, because followers may need them. */
 const UNCOMMITTED_FACTOR = 8
 
 /** The memory for recent batches, shared by all logs. Eviction starts with the log that has been idle the longest. */
@@ -21,7 +21,7 @@ export class CacheBudget {
     return this.#bytes
   }
 
-  /** Stores the size of a cache. If a limit is exceeded, evicts batches that are already written, from any cache. */
+  /** Stores the size of a cache. If a limit is exceeded, evicts already written batches from any of the caches. */
   account({ tail: cache, highWatermark }: { readonly tail: TailCache; readonly highWatermark: Offset }): void {
     cache.evict(this.#bytesMaxPerLog, highWatermark)
     cache.evict(this.#bytesMaxPerLog * UNCOMMITTED_FACTOR)

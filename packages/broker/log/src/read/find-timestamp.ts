@@ -20,10 +20,10 @@ import type { Segment } from '../segment/segment.ts'
 import type { TimestampedOffset } from '../types.ts'
 import { positionOf } from './locate-batch.ts'
 
-/** To limit memory use, a batch above this size is not decompressed. The lookup returns its base offset instead. */
+/** Batches above this size are not decompressed, to limit memory use. The lookup returns their base offset instead. */
 const UNPACKED_BYTES_MAX = 64 * 1024 * 1024
 
-/** How many segments load their max timestamps concurrently after startup. A log may have thousands of segments. */
+/** How many segments may load their max timestamps at once after startup. A log may have thousands of segments. */
 const SEGMENT_CONCURRENCY = 16
 
 /** Finds the first record at or after the timestamp and below `upTo`. The log must be fully written to its files. */
@@ -157,7 +157,7 @@ async function scanFrom(
     throw new CorruptLogError(`${segment.path} has no record batch at position ${end.position}`)
 }
 
-/** Returns the first record of a batch for which a predicate is true. */
+/** Returns the first record in a batch that matches the predicate. */
 export function firstRecord(
   buffer: Buffer,
   at: number,

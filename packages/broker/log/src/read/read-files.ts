@@ -15,10 +15,10 @@ import type { LogRead, ReadOptions } from '../types.ts'
 import { positionOf } from './locate-batch.ts'
 
 const NOTHING = Buffer.alloc(0)
-/** Number of sequential readers per log whose next position is cached. */
+/** The next read position is cached for at most this many sequential readers per log. */
 const READ_AHEAD_MAX = 16
 
-/** Reads complete batches from the first segment with data at or after `from`. The files may change meanwhile. */
+/** Reads complete batches from the first segment with data at or after `from`. The files may change during the read. */
 export async function readFiles(
   state: LogState,
   services: LogServices,

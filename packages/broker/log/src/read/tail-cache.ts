@@ -5,7 +5,7 @@ import type { LogRead, ReadOptions } from '../types.ts'
 const NO_RECORDS = Buffer.alloc(0)
 const FIRST_SLAB_BYTES = 4096
 const SLAB_BYTES_MAX = 256 * 1024
-/** The memory overhead per batch is 32 bytes. It is counted in steps, so that most appends leave the total unchanged. */
+/** Each batch has 32 bytes of overhead. It is counted in steps, so that most appends do not change the total. */
 const OVERHEAD_STEP_BATCHES = 16
 const OVERHEAD_STEP_BYTES = 32 * OVERHEAD_STEP_BATCHES
 
@@ -15,7 +15,7 @@ interface Slab {
   /** Position of the first byte in the segment's file. */
   readonly filePosition: number
   readonly bytes: Buffer
-  /** Undefined if the slab is a single batch that is too large for the pool, and was not copied. */
+  /** Undefined if the slab is a single batch that was not copied because it is too large for the pool. */
   readonly lease: Lease | undefined
   usedBytes: number
   readonly baseOffset: Offset
@@ -95,7 +95,7 @@ export class TailCache {
 
   /**
    * Returns the cached bytes of `segment` between two file positions. Unwritten bytes are always cached. The views are
-   * valid only until their bytes are written to the file, because a slab may be evicted and reused from then on.
+   * valid only until their bytes are written to the file. After that, the slab may be evicted and reused.
    */
   bytesOf(segment: Segment, from: number, to: number): Buffer[] {
     const chunks: Buffer[] = []
@@ -110,7 +110,7 @@ export class TailCache {
     return chunks.toReversed()
   }
 
-  /** Drops the oldest slabs until `keepBytes` are left. A slab must be fully written and end at or below `upTo`. */
+  /** Drops the oldest slabs until `keepBytes` are left. Keeps slabs that have unwritten data or end above `upTo`. */
   evict(keepBytes: number, upTo = Infinity): void {
     while (this.#memoryBytes > keepBytes && isEvictable(this.#slabs[0]!, upTo)) this.#dropFirst()
     if (this.#slabs.length === 0) this.#nextSlabBytes = FIRST_SLAB_BYTES
@@ -121,7 +121,7 @@ export class TailCache {
     while (this.#slabs.length > 0 && this.#slabs[0]!.segment.baseOffset <= segment.baseOffset) this.#dropFirst()
   }
 
-  /** Drops everything, written or not. The slabs are not reused, because a write to a failed disk may still use them. */
+  /** Drops all slabs, even unwritten ones. They are not reused, since a write to a failed disk may still use them. */
   clear(): void {
     this.#slabs = []
     this.#memoryBytes = 0
@@ -197,7 +197,7 @@ function takeBatches(
 
 /** Returns the number of leading values for which `test` is true. The values must be in ascending order. */
 function countWhile<Value>(values: readonly Value[], test: (value: Value) => boolean): number {
-  // Most reads are for the newest batch, so check the end before searching.
+  // Check the last entry before searching, because most reads are for the newest batch.
   let high = values.length
   let low = high > 1 && test(values[high - 2]!) ? high - 1 : 0
   while (low < high) {

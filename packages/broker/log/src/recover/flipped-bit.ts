@@ -14,8 +14,8 @@ const POLYNOMIAL = 0x82f63b78
 const LENGTH_BITS = 31
 
 /**
- * Whether `bytes` starts with a complete record batch in which a single bit is flipped. Crashes almost never cause
- * that, because they lose entire sectors. More bytes may follow the batch.
+ * Whether `bytes` starts with a complete record batch that has a single flipped bit. A crash almost never flips one
+ * bit, because it loses entire sectors. More bytes may follow the batch.
  *
  * The checksum does not cover the base offset, so the base offset is compared with `expectedOffset` if that is given.
  * Old batches in a reused file differ from valid ones only in their offsets.

@@ -38,7 +38,7 @@ export interface LoadOptions {
 
 const START = Offset(0)
 const NOTHING: DirectoryContent = { segments: [], snapshots: [] }
-/** If a log takes longer than this to open, an info message is written. */
+/** If opening a log takes longer than this, the broker logs an info message. */
 const SLOW_MS = 1_000
 
 /**
@@ -82,8 +82,8 @@ function noteDuration(
 
 /**
  * Removes producer snapshots that are beyond the log end offset or belong to an earlier log. The removal must be
- * durable before the log grows past them, because after the next clean shutdown the newest snapshot determines the log
- * end offset.
+ * durable before the log grows past their offsets. The reason is that the newest snapshot determines the log end offset
+ * after a clean shutdown.
  */
 async function dropInvalidSnapshots(
   state: LogState,

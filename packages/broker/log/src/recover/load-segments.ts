@@ -33,8 +33,8 @@ export interface DirectoryContent {
 }
 
 /**
- * Lists the files in a log's directory. Removes orphaned indexes, leftovers of interrupted work, and segments that are
- * entirely below the log start offset.
+ * Lists the files in a log's directory. Removes orphaned indexes, files left over from interrupted work, and segments
+ * that are entirely below the log start offset.
  */
 export async function loadSegments(
   services: LogServices,
@@ -110,7 +110,7 @@ async function endOf(services: LogServices, path: string, base: number): Promise
   return end
 }
 
-/** Whether the file belongs to a segment, or was left behind by interrupted work. */
+/** Whether the file belongs to a segment or is left over from interrupted work. */
 function isStray(name: string): boolean {
   if (LEFT_BEHIND.some((suffix) => name.endsWith(suffix))) return true
   return [LOG_SUFFIX, SNAPSHOT_SUFFIX, ...INDEX_SUFFIXES].some(

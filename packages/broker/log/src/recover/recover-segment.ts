@@ -84,7 +84,7 @@ function isGood(buffer: Buffer, at: number, expected: Expected): boolean {
   return (
     hasExpectedOffsets(buffer, at, expected) &&
     hasValidCrc(buffer, at) &&
-    // In a log without gaps, a base offset that differs from the expected one by a single bit must be damage.
+    // If the log has no gaps, a base offset that is one bit off from the expected value indicates damage.
     (expected.gaps || !hasFlippedOffsetBit(buffer, expected.nextOffset, at))
   )
 }

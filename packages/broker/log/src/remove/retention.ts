@@ -31,8 +31,8 @@ export interface RetentionRules {
 }
 
 /**
- * Returns how many of the oldest segments to delete. A segment is deleted if it is below the log start offset or
- * exceeds retention.bytes, or if its newest record exceeds retention.ms. Segments that reach the high watermark stay.
+ * Returns how many of the oldest segments to delete. A segment is deleted if it is below the log start offset, exceeds
+ * retention.bytes, or has only records older than retention.ms. Segments that extend to the high watermark are kept.
  */
 export function countDeletable(segments: readonly SegmentAge[], rules: RetentionRules): number {
   const deletes = rules.config['cleanup.policy'].includes('delete')
@@ -59,7 +59,7 @@ export async function deleteOldSegments(
   services: LogServices,
   options: {
     readonly saveCheckpoints: () => Promise<void>
-    /** Schedules a checkpoint write for when disk space is available. */
+    /** Schedules the checkpoints to be written once disk space is available. */
     readonly saveLater: () => void
     readonly onProgress: () => void
     readonly removeLater: (paths: readonly string[], delayMs: number) => void
@@ -138,8 +138,8 @@ async function createFileOf(segment: Segment, services: LogServices): Promise<vo
 }
 
 /**
- * Deletes up to `count` segments when the disk is too full to save the checkpoints first. Segments are deleted one by
- * one, oldest first, so that a crash leaves no gap. The disk space is freed immediately.
+ * Deletes up to `count` segments without saving the checkpoints first. Used when the disk is too full to save them.
+ * Segments are deleted one by one, oldest first, so that a crash leaves no gap. The disk space is freed immediately.
  */
 async function deleteImmediately(
   state: LogState,

@@ -39,8 +39,8 @@ export async function truncateLog(
   }
   const { segment, ...cut } = await findCutAfterBatch(state, services, offset)
   if (cut.offset < localStartOf(state)) {
-    // The batch that contains the log start offset is removed too, so no local records remain. The log is reset because
-    // it is unknown which tiered records are still valid.
+    // The truncation also removes the batch that contains the log start offset, so no local records remain. Reset the
+    // log, because we cannot tell which tiered records are still valid.
     return resetLog(state, services, Offset(Math.min(offset, state.logStartOffset)), options)
   }
   const removed = cutMemory(state, services, segment, cut.offset)

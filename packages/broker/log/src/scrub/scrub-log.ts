@@ -181,7 +181,7 @@ function faultInOffsets(cursor: ScrubCursor, piece: Buffer, at: number): string 
   return undefined
 }
 
-/** Starts an incremental check of a batch that is larger than the chunk. A one-step check would block other work. */
+/** Starts an incremental check of a batch that exceeds the chunk. Checking it all at once would block other work. */
 function begin(cursor: ScrubCursor, piece: Buffer): string | undefined {
   cursor.partial = {
     sizeBytes: batchBytesOf(piece),

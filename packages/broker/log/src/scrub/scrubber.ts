@@ -4,7 +4,7 @@ import type { LogScrub } from './scrub-log.ts'
 
 export interface ScrubbedLog {
   scrub(): LogScrub
-  /** Fails the log. */
+  /** Marks the log as failed. */
   reportDamage(damage: CorruptLogError): Promise<void>
 }
 
@@ -15,13 +15,13 @@ export interface ScrubberOptions {
   readonly logger: Logger
   /** `log.scrub.bytes.per.second` */
   readonly bytesPerSecond: number
-  /** The delay before the first round. It repeats until a log is open. `pauseMs` is the time between rounds. */
+  /** The delay before the first round. It is repeated until a log is open. `pauseMs` is the time between rounds. */
   readonly delayMs: number
   readonly pauseMs: number
   readonly scrubbedBytes: Counter
 }
 
-/** Maximum read size, small enough not to delay other disk I/O. */
+/** The maximum size of one read. It is small enough that other disk I/O is not delayed. */
 const PIECE_BYTES_MAX = 256 * 1024
 
 /** Reads all logs of a log dir at a limited rate. The aim is to find damage while other replicas are still intact. */

@@ -6,7 +6,7 @@ const SCAN_BYTES = 256 * 1024
 export interface ScanOptions {
   readonly from: number
   readonly to: number
-  /** Receives each batch with its position in `buffer` (`at`) and in the file. Return false to stop before it. */
+  /** Receives each batch and its position in `buffer` (`at`) and in the file. Return false to stop before it. */
   readonly visit: (buffer: Buffer, at: number, position: number) => boolean
   readonly chunkBytes?: number
 }

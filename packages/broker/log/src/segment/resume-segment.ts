@@ -27,7 +27,7 @@ export async function loadMaxTimestamp(services: LogServices, segment: Segment):
   return segment.maxTimestamp.timestampMs
 }
 
-/** Loads the max timestamp of the first batch of a closed segment, or -1 if it has none. */
+/** Loads the max timestamp of a closed segment's first batch. The value is -1 if there is none. */
 export async function loadFirstTimestamp(services: LogServices, segment: Segment): Promise<TimestampMs> {
   if (segment.firstTimestampMs < 0) segment.firstTimestampMs = await firstTimestamp(services, segment)
   return segment.firstTimestampMs

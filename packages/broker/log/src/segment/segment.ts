@@ -52,17 +52,17 @@ export class Segment {
   readonly offsetIndex: IndexFile
   readonly timeIndex: IndexFile
   readonly transactionIndex: IndexFile
-  /** The transaction index may be incomplete, and must be rebuilt from the batches. */
+  /** True if the transaction index may be incomplete and must be rebuilt from the batches. */
   transactionsLost = false
   /** Bytes appended, including those that are not in the file yet. */
   sizeBytes: number
-  /** Bytes in the file. */
+  /** The number of bytes that have been written to the file. */
   writtenBytes: number
   /** The bytes that would survive a power cut, because they are durable in the file or in the log dir's journal. */
   durableBytes: number
   /** Position of the first byte written since the last successful sync, or undefined if there is none. */
   unsyncedFrom: number | undefined
-  /** True if the last sync failed. The OS may have dropped earlier writes, and the next sync would not report it. */
+  /** True if the last sync failed. The OS may have dropped earlier writes, which the next sync would not report. */
   syncFailed = false
   /** Offset after the last batch. */
   nextOffset: Offset
@@ -77,7 +77,7 @@ export class Segment {
   /** Timestamp of the last entry of the time index. */
   indexedTimestampMs = NO_TIMESTAMP
   bytesSinceIndexEntry = 0
-  /** Size at the last recovery mark. */
+  /** The segment's size at the last recovery mark. */
   markedBytes = 0
   /** Bytes copied so far while the log is moving to another log dir. */
   copiedBytes = 0
@@ -116,7 +116,7 @@ export class Segment {
   }
 }
 
-/** All files that a segment may have, its producer snapshot included. */
+/** Lists all files that a segment may have, including its producer snapshot. */
 export function segmentFiles(segment: Segment): string[] {
   const snapshot = join(segment.directory, offsetFileName(segment.baseOffset, SNAPSHOT_SUFFIX))
   return [segment.path, ...indexesOf(segment).map(({ path }) => path), snapshot]
@@ -126,7 +126,7 @@ export function indexesOf(segment: Segment): readonly IndexFile[] {
   return [segment.offsetIndex, segment.timeIndex, segment.transactionIndex]
 }
 
-/** Whether to roll a new segment before `batch`, because of size, age, a full index or a relative offset overflow. */
+/** Whether to roll a new segment before `batch`. Checks size, age, index capacity and relative offset overflow. */
 export function mustRoll(
   segment: Segment,
   batch: PlacedBatch,
@@ -146,7 +146,7 @@ function segmentMsMax(config: LogConfig): number {
   return isCompacted(config) ? Math.min(segmentMs, config['max.compaction.lag.ms']) : segmentMs
 }
 
-/** Returns the segment's age at the time of an append. Record timestamps are used if they are available. */
+/** Returns the segment's age at the time of an append. Uses record timestamps if they are available. */
 function segmentAgeMs(segment: Segment, batch: PlacedBatch, wallMs: number): number {
   if (segment.firstTimestampMs >= 0) return batch.maxTimestampMs - segment.firstTimestampMs
   return wallMs - segment.createdMs

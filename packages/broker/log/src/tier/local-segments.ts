@@ -16,7 +16,7 @@ export async function describeSegments(state: LogState, services: LogServices): 
     const { baseOffset, nextOffset: endOffset, sizeBytes, createdMs } = segment
     described.push({ baseOffset, endOffset, sizeBytes, maxTimestampMs, createdMs, isClosed: isClosed(state, segment) })
   }
-  // A previously compacted log has gaps between its segments.
+  // If the log was compacted in the past, there may be gaps between its segments.
   return described.map((segment, index) => ({
     ...segment,
     endOffset: described[index + 1]?.baseOffset ?? segment.endOffset

@@ -11,8 +11,8 @@ import { Segment } from '../segment/segment.ts'
 import type { LogPrefix } from './types.ts'
 
 /**
- * Empties a log and restarts it at the end of a prefix that is in tiered storage. A single rename is the commit point.
- * If the broker crashes before the rename, recovery finds an empty log and drops any epochs or snapshots beyond the log
+ * Empties a log and restarts it after the records that are in tiered storage. A single rename is the commit point. If
+ * the broker crashes before the rename, recovery finds an empty log and drops any epochs or snapshots beyond the log
  * end.
  */
 export async function restartAfter(

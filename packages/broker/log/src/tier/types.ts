@@ -26,7 +26,7 @@ export interface LogPrefix {
 
 export interface SegmentContent extends LogPrefix {
   readonly sizeBytes: number
-  /** Fills `target` with batch data, even if the file has moved. Rejects if the segment was deleted or truncated. */
+  /** Fills `target` with batch data, even if the file was moved. Rejects if the segment was deleted or truncated. */
   read(target: Uint8Array, position: number): Promise<void>
 }
 

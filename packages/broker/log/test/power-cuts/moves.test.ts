@@ -58,8 +58,8 @@ async function recordMoves(options: Partial<LogManagerOptions>) {
 }
 
 /**
- * Starts from the given disk contents and checks the log. With `isWhole`, it also checks that moves leave nothing
- * behind. It then restarts.
+ * Starts from the given disk contents and checks the log. If `isWhole` is set, it also checks that moves leave no files
+ * behind. Finally, it restarts.
  */
 async function check(
   content: DiskContent,

@@ -234,7 +234,7 @@ describe('a log with transactions', () => {
     }
     const wanted = await everyResponse(log)
     await logs.close()
-    // Kill the process while one index is missing, although the snapshot implies that all indexes are complete.
+    // Kill the process while one index is missing. The snapshot wrongly implies that all indexes are complete.
     await (await openLogs(disk)).open(orders, oneSegment)
     const killed = disk.kill()
     await killed.remove(`${directory}/00000000000000000000.timeindex`)

@@ -73,7 +73,9 @@ export async function openCompacted(
   return manager.open(orders, config)
 }
 
-/** Makes all records compactable. They become durable, below the high watermark, and outside the last segment. */
+/**
+ * Makes all records compactable. Afterwards they are durable, below the high watermark, and not in the last segment.
+ */
 export async function seal(log: PartitionLog): Promise<void> {
   for (let fill = 0; fill < 2; fill++) put(log, [`fill${fill}=${'x'.repeat(300)}`])
   await flushed(log)

@@ -25,7 +25,9 @@ import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 
 const PRODUCERS_MAX = 4
 
-/** Two power cuts: one preserves the most data and the other the least. */
+/**
+ * The two extreme outcomes of a power cut. One preserves as much data as possible, and the other as little as possible.
+ */
 export const EXTREMES = [
   { bytes: 'lost', names: 'lost' },
   { bytes: 'kept', names: 'kept' },
@@ -170,8 +172,8 @@ async function checkCutRecovery(
 }
 
 /**
- * Like `checkStart`, but caches the result. The depth and the seed identify the power cut. The power cut determines the
- * expected state, except that a completed recovery makes more records durable.
+ * Like `checkStart`, but caches the result. The depth and the seed identify the power cut, which determines the
+ * expected state. The only exception is that a completed recovery makes more records durable.
  */
 async function checkOnce(
   content: DiskContent,
@@ -186,7 +188,7 @@ async function checkOnce(
   return found
 }
 
-/** Cuts the power at every operation while a recording is being recovered. Resolves with the number of operations. */
+/** Cuts the power at every operation during the recovery of a recording. Resolves with the number of operations. */
 export async function tryEveryRecoveryCut(recording: Recording): Promise<number> {
   const model = new DiskModel()
   for (const operation of recording.operations) model.apply(operation)

@@ -68,7 +68,7 @@ export class RecordedLog {
   ): Promise<RecordedLog> {
     const { interleave, ...others } = options
     const recorded = new RecordedLog(config, others, interleave)
-    // A log dir that is found empty counts as lost.
+    // The broker treats an empty log dir as lost.
     for (const dir of options.directories ?? []) {
       await recorded.#disk.makeDirectory(dir)
       await recorded.#disk.replaceFile(`${dir}/meta.properties`, 'version=1')

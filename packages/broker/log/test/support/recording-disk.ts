@@ -100,7 +100,7 @@ export class DiskModel {
   }
 }
 
-/** A simulated disk that records every operation. A test can later simulate a power cut after each one. */
+/** A simulated disk that records every operation. A test can later simulate a power cut after any operation. */
 export interface RecordingDisk extends FileSystem {
   readonly operations: readonly DiskOperation[]
 }
@@ -115,7 +115,7 @@ export function recordingDisk(
   return new Recorder(options)
 }
 
-/** Returns the file system that a machine sees when the power is back. */
+/** Returns the file system as the machine would see it after power is restored. */
 export function diskOf(content: DiskContent): MemoryFileSystem {
   return memoryFileSystem({ content })
 }

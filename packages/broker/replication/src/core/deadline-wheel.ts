@@ -7,7 +7,7 @@ const TICK_MS = 10
  */
 export class DeadlineWheel<Wait> {
   readonly #buckets = new Map<number, Set<Wait>>()
-  /** Min-heap of the ticks that have, or had, a bucket. */
+  /** A min-heap of the ticks that have a bucket or used to have one. */
   readonly #ticks: number[] = []
 
   /** Returns a ticket that can be passed to `remove`. */

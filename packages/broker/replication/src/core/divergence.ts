@@ -42,9 +42,9 @@ export function compareLogs(leader: EpochHistory, follower: FollowerEnd): Follow
 }
 
 /**
- * Handles a follower whose last epoch is older than all of the leader's epochs. The two logs then share nothing at or
- * above the leader's log start offset. If the leader has records, its log may start in the middle of a batch, and only
- * an empty follower can accept such a batch.
+ * Handles a follower whose last epoch is older than all of the leader's epochs. The two logs then have no records in
+ * common from the leader's log start offset onward. A non-empty leader log may start in the middle of a batch. Only an
+ * empty follower can accept such a batch.
  */
 function beforeOurMemory({ logStartOffset, logEndOffset }: EpochHistory, follower: FollowerEnd): FollowVerdict {
   const isAtOurEnd = follower.logEndOffset === logStartOffset && logStartOffset === logEndOffset
@@ -52,7 +52,7 @@ function beforeOurMemory({ logStartOffset, logEndOffset }: EpochHistory, followe
   return { kind: 'reset', startOffset: logStartOffset }
 }
 
-/** How a follower repairs a divergence: it truncates its log, or empties it and starts at an offset. */
+/** Tells a diverged follower either to truncate its log, or to delete it and restart at a given offset. */
 export type Truncation =
   | { readonly kind: 'truncate'; readonly offset: Offset }
   | { readonly kind: 'reset'; readonly offset: Offset }
@@ -71,9 +71,9 @@ export function truncationPoint(
   const shared = known === undefined ? own.logStartOffset : Math.min(known.endOffset, endOffset)
   const offset = Offset(Math.min(shared, own.logEndOffset))
   if (offset > own.logStartOffset && offset >= own.localStartOffset) return { kind: 'truncate', offset }
-  // Nothing would remain of the follower's log, so it restarts at the leader's log start offset (B16). The exception is
-  // when the logs diverge exactly at the follower's own start offset. In that case the follower had all committed
-  // records and deleted them. Lowering its end offset would look like data loss if the follower later became leader.
+  // The follower's log would become empty, so it restarts at the leader's log start offset (B16). The exception is when
+  // the logs diverge exactly at the follower's own start offset. In that case the follower had all committed records
+  // and deleted them. Lowering its end offset would look like data loss if the follower later became leader.
   const hadAll = known !== undefined && offset === own.logStartOffset && offset > leader.logStartOffset
   return { kind: 'reset', offset: hadAll ? offset : leader.logStartOffset }
 }

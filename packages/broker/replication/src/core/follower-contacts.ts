@@ -2,7 +2,7 @@ import type { BrokerId } from '@gregor/base'
 
 /** A follower counts as lost when its last confirmation is this old and `RECONNECT_MS` has also passed. */
 const LOST_MS = 2000
-/** How long a follower has to open a new stream. This is needed because the leader itself may have been paused. */
+/** How long a follower is given to open a new stream, in case the leader itself was paused. */
 const RECONNECT_MS = 500
 
 export interface ContactEnd {
@@ -19,7 +19,7 @@ interface Loss {
   readonly isCut: boolean
 }
 
-/** The factor for timeouts that start when a stream ends. Unscaled timeouts already tolerate a half-speed peer. */
+/** Scales the timeouts that start when a stream ends. Without scaling, they already tolerate a peer at half speed. */
 export function graceFactor(slowness: number): number {
   return Math.max(1, slowness / 2)
 }
@@ -36,7 +36,7 @@ export class FollowerContacts {
     return this.#connected.has(follower)
   }
 
-  /** Notes that the follower has confirmed receiving this broker's messages. */
+  /** Called when the follower confirms that it is receiving this broker's messages. */
   confirm(follower: BrokerId): void {
     this.#connected.add(follower)
     this.#losses.delete(follower)
@@ -63,7 +63,7 @@ export class FollowerContacts {
     return nowMs - Math.max(confirmedMs, expectedMs) >= LOST_MS * factor && nowMs - endedMs >= RECONNECT_MS * factor
   }
 
-  /** Whether messages to or from the follower were dropped. A reset does not count, as it suggests a dead process. */
+  /** Whether messages to or from the follower were lost. Resets do not count, because they suggest a dead process. */
   isCut(follower: BrokerId): boolean {
     return this.#losses.get(follower)?.isCut === true
   }

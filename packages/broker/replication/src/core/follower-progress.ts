@@ -8,7 +8,7 @@ interface EndMark {
 
 /** The follower has not reported an offset in this leader epoch. */
 const UNKNOWN_OFFSET = Offset(-1)
-/** The follower runs a version that does not report the log start offset, so DeleteRecords does not wait for it. */
+/** Marks a follower whose version does not report its log start offset. DeleteRecords does not wait for it. */
 const NEVER_REPORTED = Offset(Number.MAX_SAFE_INTEGER)
 
 /**
@@ -30,7 +30,7 @@ export class FollowerProgress {
   attached = false
   /** When the last session ended. The value has no meaning while a session is attached. */
   detachedMs: number
-  /** The time when the broker became a follower of this leader. */
+  /** The time when the remote broker became a follower of this leader. */
   readonly expectedMs: number
   /** Created lazily, because most followers never have to catch up. */
   #joinWait: JoinWait | undefined
@@ -38,7 +38,7 @@ export class FollowerProgress {
   #caughtUpMs: number
   /**
    * The leader's log end offset at time `atMs`. A follower that reaches this offset counts as caught up as of `atMs`.
-   * Only one mark is kept, which delays the detection by at most one round.
+   * Only one mark is kept, so the leader may notice this up to one round late.
    */
   #mark: EndMark
 
@@ -98,7 +98,7 @@ export class FollowerProgress {
     if (this.flushedOffset >= logEndOffset) this.#caughtUpMs = nowMs
   }
 
-  /** Returns the time since the follower was last caught up. */
+  /** Returns how long the follower has been behind the leader. */
   lagMs(nowMs: number): number {
     return nowMs - this.#caughtUpMs
   }

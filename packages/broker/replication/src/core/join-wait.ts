@@ -1,10 +1,10 @@
-/** A follower counts as close if its lag is at most this long. */
+/** A follower counts as nearly in sync if its lag is at most this long. */
 const CLOSE_MS = 1000
-/** How long a follower that is close gets to catch up on its own. After that, writes start to wait for it. */
+/** How long a follower that is nearly in sync is given to catch up on its own. After that, writes wait for it. */
 const UNAIDED_MS = 3000
 /** Extra time to account for the delay before records are pushed. */
 const SLACK_MS = 20
-/** If a follower fails to catch up in time, the leader does not delay writes for that follower during this backoff. */
+/** After a follower fails to catch up in time, the leader will not delay writes for it again for this long. */
 const RETRY_MS = 5000
 
 export interface FollowerLag {
@@ -29,7 +29,7 @@ export class JoinWait {
     return this.#untilMs !== undefined
   }
 
-  /** Starts the wait if the follower cannot get any closer without help. Returns whether the wait started. */
+  /** Starts waiting for the follower if it cannot reduce its lag on its own. Returns whether a wait started. */
   begin({ lagMs, pushMs, waitMsMax, nowMs }: FollowerLag): boolean {
     if (this.isActive) return false
     this.#closeSinceMs = lagMs <= CLOSE_MS ? (this.#closeSinceMs ?? nowMs) : undefined

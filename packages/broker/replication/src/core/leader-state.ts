@@ -11,7 +11,7 @@ export interface Leadership {
   readonly partitionEpoch: PartitionEpoch
   readonly replicas: readonly BrokerId[]
   readonly isr: readonly BrokerId[]
-  /** The replication factor, which caps `min.insync.replicas`. It is below `replicas.length` in a reassignment. */
+  /** The replication factor, which caps `min.insync.replicas`. A reassignment makes `replicas` longer than this. */
   readonly requiredReplicas?: number
 }
 
@@ -41,7 +41,7 @@ export class LeaderState {
   readonly #followers = new Map<BrokerId, FollowerProgress>()
   #replicas: readonly BrokerId[]
   #requiredReplicas: number
-  /** The followers that the high watermark waits for: those in the maximal ISR and those about to join. */
+  /** The high watermark waits for these followers. They are either in the maximal ISR or about to join it. */
   #gating: FollowerProgress[] = []
   readonly isr: IsrState
   readonly leaderEpoch: LeaderEpoch
@@ -101,9 +101,9 @@ export class LeaderState {
   }
 
   /**
-   * Returns the offset up to which every member of the maximal ISR has flushed, including this broker. Returns
-   * undefined if the high watermark must not advance, because a member has not reported yet or too few replicas are in
-   * sync. The second rule makes it safe to elect an eligible leader replica from outside the ISR (KIP-966).
+   * Returns the offset that all members of the maximal ISR have flushed, including this broker. Returns undefined if a
+   * member has not reported yet or too few replicas are in sync. The high watermark must not advance in either case.
+   * The second rule makes it safe to elect an eligible leader replica from outside the ISR (KIP-966).
    */
   committedEnd(ownFlushedOffset: Offset, minInsyncReplicas: number): Offset | undefined {
     if (this.isUnderMinIsr(minInsyncReplicas)) return undefined
@@ -112,7 +112,7 @@ export class LeaderState {
     return end < 0 ? undefined : end
   }
 
-  /** Returns the lowest log start offset of any active replica. Inactive replicas adopt it before they rejoin. */
+  /** Returns the lowest log start offset among active replicas. Inactive replicas adopt it before they rejoin. */
   lowWatermark(ownStartOffset: Offset, brokers: BrokerDirectory): Offset {
     let low = ownStartOffset
     for (const [broker, { logStartOffset }] of this.#followers) {
@@ -127,7 +127,7 @@ export class LeaderState {
   }
 
   /**
-   * Whether fewer than min.insync.replicas ISR members have been connected within the last `graceMs`. If so, a write
+   * Whether fewer than min.insync.replicas members of the ISR were connected during the last `graceMs`. If so, a write
    * with acks=all is certain to time out. The ISR may still list the disconnected members, because the controller may
    * be down or may not have removed them yet.
    */
@@ -195,13 +195,13 @@ export class LeaderState {
     return this.#propose('shrink', staying, this.#membersOf(staying, brokers, self))
   }
 
-  /** Whether the leader has lost contact with all in-sync followers, and they could accept writes without it. */
+  /** Whether the leader has lost contact with all in-sync followers, and they could accept writes on their own. */
   isOutnumbered(lost: readonly BrokerId[], minInsyncReplicas: number): boolean {
     const needed = this.neededInSync(minInsyncReplicas)
     return needed > 1 && lost.length >= needed && lost.length === this.isr.current.length - 1
   }
 
-  /** Makes the high watermark wait for an out-of-sync follower that is close enough. Returns whether a wait started. */
+  /** Makes the high watermark wait for a follower that is nearly in sync. Returns whether a wait started. */
   awaitJoin(broker: BrokerId, lag: Omit<FollowerLag, 'lagMs'>, brokers: BrokerDirectory): boolean {
     const follower = this.#followers.get(broker)
     if (follower === undefined || this.isr.includes(broker) || !follower.attached || follower.lacksRoom) return false
@@ -211,7 +211,7 @@ export class LeaderState {
     return true
   }
 
-  /** Ends the waits for followers that did not catch up in time. Returns whether any wait remains. */
+  /** Stops waiting for followers that did not catch up in time. Returns whether any follower is still awaited. */
   expireJoins(nowMs: number): boolean {
     for (const follower of this.#gating) if (follower.isJoining) follower.joinWait.expire(nowMs)
     this.#gate()
@@ -229,7 +229,7 @@ export class LeaderState {
 
   /**
    * Proposes adding followers to the ISR. A follower qualifies if it has every record that is or may be committed. It
-   * must not have any deleted records, and the broker epoch that it reported must match the metadata.
+   * must no longer hold any records that were deleted. The broker epoch that it reported must match the metadata.
    */
   proposeExpand(committed: CommittedRange, brokers: BrokerDirectory, self: IsrMember): IsrProposal | undefined {
     if (this.isr.proposal !== undefined || !this.isUnderReplicated()) return undefined
@@ -241,8 +241,8 @@ export class LeaderState {
 
   /**
    * Returns the ISR to request when this broker hands over leadership because of low disk space. This is normally the
-   * current ISR. If the disk is too full even for a follower, this broker is left out, provided that enough other
-   * replicas are in sync.
+   * current ISR. If the disk is too full for this broker even to follow, the broker is left out, provided that enough
+   * other replicas are in sync.
    */
   successors(
     room: DiskSpaceState,

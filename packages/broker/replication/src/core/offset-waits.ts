@@ -15,7 +15,7 @@ interface Item {
   readonly wait: OffsetWait
 }
 
-/** Waiters that finished early are purged once they reach this count and make up more than half of the queue. */
+/** Waiters that finished early are purged if there are at least this many and they fill over half of the queue. */
 const SWEEP_MIN = 64
 
 /** The waiters of one partition. They are ordered by offset, so `advance` touches only those that it completes. */
@@ -53,7 +53,7 @@ export class OffsetWaits {
     for (const { wait } of lost) if (!wait.over) wait.lost()
   }
 
-  /** Called when the position has stalled indefinitely. Gives each waiter the chance to finish early. */
+  /** Called when the position has stalled indefinitely. Gives each waiter a chance to finish early. */
   stall(): void {
     for (const { wait } of this.#items.slice(this.#head)) if (!wait.over) wait.stalled?.()
   }

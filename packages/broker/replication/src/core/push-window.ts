@@ -6,7 +6,7 @@ interface Sent {
   bytes: number
   readonly catchUp: boolean
   readonly atMs: number
-  /** Released on acknowledgement, which proves that the connection has finished with the records. */
+  /** The lease is released when the push is acknowledged, because the connection has then finished with the records. */
   lease: Lease | undefined
 }
 
@@ -40,14 +40,14 @@ export class PushWindow {
   }
 
   sent(endOffset: Offset, bytes: number, catchUp: boolean, atMs: number, lease?: Lease): void {
-    // A buffer that is too large for the pool gains nothing from a release, and should not wait for one.
+    // Releasing a buffer that is too large for the pool has no benefit, so do not hold on to its lease.
     const isPooled = lease !== undefined && lease.bytes.length <= POOLED_BYTES_MAX
     this.#sent.push({ endOffset, bytes, catchUp, atMs, lease: isPooled ? lease : undefined })
     this.#total += bytes
     if (catchUp) this.#catchUp += bytes
   }
 
-  /** Notes that the follower has flushed everything below this offset. Returns the number of bytes freed. */
+  /** Called when the follower has flushed everything below this offset. Returns the number of bytes freed. */
   acknowledge(flushedOffset: Offset): WindowBytes {
     const before = this.bytes
     while (this.#head < this.#sent.length && this.#sent[this.#head]!.endOffset <= flushedOffset) {
@@ -60,7 +60,7 @@ export class PushWindow {
     return { total: before.total - this.#total, catchUp: before.catchUp - this.#catchUp }
   }
 
-  /** Stops counting the pushes sent before `beforeMs`, although they are still in flight. Returns the bytes freed. */
+  /** Stops counting pushes sent before `beforeMs`, even though they are still in flight. Returns the bytes freed. */
   discount(beforeMs: number): WindowBytes {
     const before = this.bytes
     for (let at = this.#head; at < this.#sent.length && this.#sent[at]!.atMs < beforeMs; at++) {
@@ -74,7 +74,7 @@ export class PushWindow {
     return { total: before.total - this.#total, catchUp: before.catchUp - this.#catchUp }
   }
 
-  /** Frees the entire window when the session ends. Keeps the leases, because the connection may still be sending. */
+  /** Frees the entire window when the session ends. The leases are kept, since the connection may still be sending. */
   clear(): WindowBytes {
     const freed = this.bytes
     this.#sent = []

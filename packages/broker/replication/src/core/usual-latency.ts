@@ -3,13 +3,13 @@ const LOG_GROWTH = Math.log(1.2)
 /** Smaller latencies are rounded up to this. */
 const LEAST_MS = 0.1
 const BUCKETS = 80
-/** Cap on the total sample weight, so that the baseline can still change. */
+/** Caps the total weight of the samples, so that new samples can still change the baseline. */
 const WEIGHT_MAX = 20_000
 /** Minimum number of samples for a valid baseline. */
 const WEIGHT_MIN = 100
 /** The fraction of requests that may be slower than usual. */
 const SLOW_SHARE = 0.01
-/** The unused allowance for slow requests accumulates over this many checks. This absorbs normal spikes. */
+/** Unused allowance for slow requests carries over for up to this many checks. This absorbs normal spikes. */
 const SPARE_VERDICTS = 10
 
 /** Detects when the 99th percentile of produce latency is more than twice its baseline. */

@@ -28,7 +28,7 @@ export interface FollowerStreamHost {
 /** Maximum number of follow requests per message. */
 const FOLLOWS_PER_MESSAGE_MAX = 1000
 
-/** The stream to one leader. All partitions of that leader share it. It is reopened while any of them needs it. */
+/** The stream to one leader. All of that leader's partitions share it. It is reopened as long as one needs it. */
 export class FollowerStream {
   readonly leader: BrokerId
   readonly #host: FollowerStreamHost

@@ -82,7 +82,7 @@ export class FollowerStreams implements ReplicaFetcher {
     return broker === undefined ? undefined : { nodeId: leader, host: broker.rpcHost, port: broker.rpcPort }
   }
 
-  /** Returns a key that changes when the leader restarts or moves. */
+  /** Returns a key that changes when the leader restarts or changes its address. */
   #identityOf(leader: BrokerId): string {
     const broker = this.#host.context.image.brokers.get(leader)
     return broker === undefined ? '' : `${broker.epoch} ${addressText({ host: broker.rpcHost, port: broker.rpcPort })}`

@@ -38,7 +38,7 @@ export class Intake {
     return true
   }
 
-  /** The leader only counts a replica as in sync once it has everything below the high watermark. */
+  /** A replica is in sync only when it has all records below the leader's high watermark. */
   #isLimited({ partition, committedEnd }: Following): boolean {
     const { self } = this.#context
     const { metadata, openLog, settings, index } = partition

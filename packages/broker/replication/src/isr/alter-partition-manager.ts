@@ -15,9 +15,9 @@ export interface AlterPartitionItem {
   answered(outcome: IsrChangeOutcome, level: 'debug' | 'info'): number | undefined
 }
 
-/** A larger call would block the event loop for too long, both on the controller and on this broker. */
+/** A call with more changes would block the event loop for too long, both on the controller and on this broker. */
 const CHANGES_PER_CALL_MAX = 200
-/** A response with more changes than this is summarized in a single log line. */
+/** If a response has more changes than this, it is summarized in a single log line. */
 const LINES_MAX = 20
 
 /**
@@ -98,7 +98,7 @@ export class AlterPartitionManager {
     this.#call()
   }
 
-  /** The changes may have been applied, so each stays pending until a response or the metadata shows the outcome. */
+  /** The changes may have been applied. Each one stays pending until a response or the metadata shows the result. */
   #onNoResponse(items: readonly AlterPartitionItem[], error: unknown): void {
     this.#calling = false
     if (this.#closed) return
@@ -118,7 +118,7 @@ export class AlterPartitionManager {
     if (item.change() === undefined) return
     if (outcome.errorCode !== ErrorCode.NONE) {
       meters.failedIsrUpdates.inc()
-      // Retry once more, because it takes a second rejection to prove that no earlier attempt is still in flight.
+      // Retry once more. Only a second rejection proves that no earlier attempt is still in flight.
       if (this.#unanswered.delete(item)) return this.#submitLater(item, limits.isrRetryMs)
     }
     const pauseMs = item.answered(outcome, level)

@@ -27,7 +27,7 @@ export class HandOver implements AlterPartitionItem {
   readonly #partition: ShortPartition
   readonly #leader: LeaderState
   #refusals = 0
-  /** True once the request will no longer be retried. */
+  /** True once there will be no more retries of the request. */
   isOver = false
 
   constructor(context: ReplicationContext, partition: ShortPartition, leader: LeaderState) {

@@ -5,7 +5,7 @@ import { hasLostController, isolationOf } from './lost-followers.ts'
 
 /** How long the result of scanning all partitions is cached. */
 const SEARCH_AGE_MS_MAX = 100
-/** A leader reports that it is cut off with every heartbeat. Each report stays valid for this long. */
+/** A leader that is cut off says so in every heartbeat. Each report stays valid for this long. */
 const REPORT_AGE_MS_MAX = 1000
 
 /** Detects whether this broker is on the wrong side of a network partition. */
@@ -20,7 +20,7 @@ export class IsolationWatch {
     this.#partitions = partitions
   }
 
-  /** Set if this broker cannot reach the controller, and is an isolated leader or follows one that is cut off. */
+  /** Set if this broker cannot reach the controller and is either an isolated leader or the follower of one. */
   get current(): Isolation | undefined {
     if (!hasLostController(this.#context)) return undefined
     const isReported = this.#context.clock.monotonicMs() - this.#reportedMs <= REPORT_AGE_MS_MAX
@@ -37,7 +37,7 @@ export class IsolationWatch {
     return this.#search.found
   }
 
-  /** Called when one of this broker's leaders reports that it is cut off. */
+  /** Called when a leader that this broker follows reports that it is cut off. */
   leaderIsCutOff(): void {
     this.#reportedMs = this.#context.clock.monotonicMs()
   }

@@ -8,7 +8,7 @@ export interface CheckedIsr {
   reviewIsr(): void
 }
 
-/** Runs the timed ISR checks for the partitions that this broker leads. Lag checks and reviews have one timer each. */
+/** Runs the scheduled ISR checks for partitions that this broker leads. Lag checks and reviews use separate timers. */
 export class IsrChecks {
   readonly #context: ReplicationContext
   readonly #lagging = new Set<CheckedIsr>()

@@ -5,7 +5,7 @@ import type { ReplicationContext } from '../context.ts'
 import type { LeaderState } from '../core/leader-state.ts'
 import type { AlterPartitionItem } from './alter-partition-manager.ts'
 
-/** Minimum interval between step-downs. If the replicas cannot reach each other at all, a new leader would not help. */
+/** The minimum interval between step-downs. If no replica can reach the others, a new leader would not help. */
 const INTERVAL_MS = 30_000
 /** Backoff after the controller has rejected the request. */
 const RETRY_MS = 1000

@@ -8,13 +8,13 @@ import type { Partition } from '../partition.ts'
 
 export type Admission =
   | { readonly kind: 'admitted'; readonly leader: LeaderState; readonly nextOffset: Offset }
-  /** The follower's metadata is newer than this broker's, so the request waits until this broker has caught up. */
+  /** The follower's metadata is newer than this broker's. The request waits until this broker has caught up. */
   | { readonly kind: 'parked' }
   | { readonly kind: 'refused'; readonly errorCode: number }
   | { readonly kind: 'diverged'; readonly divergence: DivergenceInput }
   | { readonly kind: 'reset' }
 
-/** Decides whether a follower in the same leader epoch may replicate, and from where (KIP-101, KIP-279, KIP-320). */
+/** Decides if a follower in the same leader epoch may replicate, and from which offset (KIP-101, KIP-279, KIP-320). */
 export function admit(partition: Partition | undefined, request: FollowPartition, follower: BrokerId): Admission {
   if (partition === undefined) return { kind: 'parked' }
   const { role } = partition.state

@@ -4,13 +4,13 @@ import { isThrottled } from '../throttle/replication-throttles.ts'
 import type { Throttle } from '../throttle/throttle.ts'
 import type { PushSession } from './push-session.ts'
 
-/** Each chunk takes this long to send at the current rate. Other partitions can send data between the chunks. */
+/** The time to send one chunk at the current rate. Other partitions can send data between chunks. */
 const PIECE_MS = 10
 const PIECE_BYTES_MIN = 65_536
 
 const none: readonly Throttle[] = []
 
-/** The sessions that are waiting for one throttle. */
+/** The sessions that one throttle is currently blocking. */
 interface Held {
   readonly sessions: Set<PushSession>
   readonly resume: () => void

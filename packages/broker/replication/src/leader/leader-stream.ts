@@ -30,7 +30,7 @@ export class LeaderStream {
   readonly #host: LeaderStreamHost
   readonly #stream: LeadStream
   readonly #sessions = new Map<number, PushSession>()
-  /** The requests whose metadata is newer than this broker's, by partition. `#parkedAt` maps handles to partitions. */
+  /** Requests with newer metadata than this broker has, by partition. `#parkedAt` maps handles to partitions. */
   readonly #parked = new Map<string, FollowPartition>()
   readonly #parkedAt = new Map<number, string>()
   readonly #pusher: Pusher
@@ -44,7 +44,7 @@ export class LeaderStream {
   #echoes = false
   /** When the follower last confirmed that it was receiving this broker's messages. */
   #confirmedMs: number | undefined
-  /** Whether this is, or was, the follower's current stream. */
+  /** True if this stream has ever been the follower's current stream. */
   #isIntroduced = false
   #ended = false
 
@@ -101,7 +101,7 @@ export class LeaderStream {
     return this.#pusher.load
   }
 
-  /** Responds to a follow request that was waiting for this broker to take its new role in the partition. */
+  /** Responds to any follow request that was waiting for this broker's role in the partition to change. */
   roleChanged(partition: Partition): void {
     const parked = this.#parked.get(keyOf(partition.topicId, partition.index))
     if (parked !== undefined) this.#follow(parked)

@@ -94,7 +94,7 @@ export class PushSession implements FollowerSession {
     this.#lastPushMs = pushMs
   }
 
-  /** Unsent bytes produced after the follower fell out of sync. They are not throttled, so the follower catches up. */
+  /** Unsent bytes that were produced after the follower fell out of sync. They are unthrottled so it can catch up. */
   get freshBytes(): number {
     return this.partition.appendedBytes - this.#countedBytes
   }
@@ -103,7 +103,7 @@ export class PushSession implements FollowerSession {
     this.#countedBytes = this.partition.appendedBytes
   }
 
-  /** Returns the number of sent bytes that reduce the follower's backlog. */
+  /** Returns how many of the sent bytes reduce the follower's backlog. */
   countCatchUp(sentBytes: number): number {
     const fresh = Math.min(sentBytes, this.freshBytes)
     this.#countedBytes += fresh

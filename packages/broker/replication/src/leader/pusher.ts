@@ -14,8 +14,8 @@ import { type HeldRead, readBehind } from './read-behind.ts'
 import { restartFollower } from './restart-follower.ts'
 
 /**
- * If a push is unacknowledged for this long, it no longer counts against the window. The follower may have a hanging
- * log dir or may be throttling some partitions. In both cases, its other partitions must not be blocked.
+ * A push that is unacknowledged for this long stops counting against the window. The follower may have a hung log dir
+ * or may be throttling some partitions. Neither must block its other partitions.
  */
 const OVERDUE_MS = 1000
 
@@ -54,10 +54,10 @@ export interface PusherStream {
  * records are sent first, directly from the buffers in which they were appended. Partitions that catch up from files
  * are throttled and limited to half of the window, so that they never delay in-sync partitions.
  *
- * A push that is larger than a message is sent in parts, one per event-loop iteration, interleaved with pushes of other
- * partitions. Such a push counts against the window from its first part on, but occupies at most half of the window.
- * The other half stays free for other partitions, which would otherwise wait until the follower had flushed the entire
- * large push. Invariant: the window fits one large push plus small ones, and two large pushes fill it.
+ * A push that exceeds `messageBytesMax` is sent in parts, one per event-loop iteration, interleaved with pushes of
+ * other partitions. Such a push counts against the window once its first part is sent, but takes at most half of the
+ * window. The other half stays free for other partitions, which would otherwise wait until the follower had flushed the
+ * entire large push. Invariant: the window fits one large push plus small ones, and two large pushes fill it.
  */
 export class Pusher implements SessionOwner {
   readonly #context: ReplicationContext
@@ -65,14 +65,14 @@ export class Pusher implements SessionOwner {
   readonly #onDropped: (session: PushSession) => void
   /** Sessions with something to send, in the order in which they are served. */
   readonly #dirty = new Set<PushSession>()
-  /** Keyed by log dir, so that a hanging dir does not block the others. */
+  /** Keyed by log dir, so that one hung log dir does not block the others. */
   readonly #catchingUp = new Map<string, CatchUp>()
   readonly #inFlight = new Set<PushSession>()
-  /** Sessions that are sending a push in parts. They bypass the window, since only a complete push is acknowledged. */
+  /** Sessions that are sending a push in parts. They bypass the window, because parts are not acknowledged. */
   readonly #inParts = new Set<PushSession>()
-  /** Sessions that have only a new high watermark to send. The update waits to be piggybacked on records. */
+  /** Sessions that only have a new high watermark to send. They wait so that it can be piggybacked on records. */
   readonly #lingering = new Set<PushSession>()
-  /** Sessions whose next push would follow the last one too closely. */
+  /** Sessions that have to wait because their previous push was too recent. */
   readonly #spaced = new Set<PushSession>()
   readonly #limiter: CatchUpLimiter
   readonly #pump: DeferredTask
@@ -177,7 +177,7 @@ export class Pusher implements SessionOwner {
     if (this.#inParts.size > 0 && this.#stream.writable) this.#pump.ask()
   }
 
-  /** Schedules a check for overdue pushes. Called when either the whole window or its catch-up half is full. */
+  /** Schedules a check for overdue pushes. Called when the window, or the half that catch-up may use, is full. */
   #awaitOverdue(): void {
     if (this.#awaitsOverdue) return
     this.#awaitsOverdue = true
@@ -190,7 +190,7 @@ export class Pusher implements SessionOwner {
     })
   }
 
-  /** A session that has more to send is put at the end of the queue. */
+  /** If a session has more data to send, it moves to the back of the queue. */
   #pushNext(session: PushSession): void {
     if (session.ended || session.reading || session.parts !== undefined || !session.behind) return
     const log = session.partition.openLog
@@ -240,7 +240,7 @@ export class Pusher implements SessionOwner {
     return forDistance === 0 || this.#isPacedByFollower(session) ? pushesAheadMax : pushesAheadMax + forDistance
   }
 
-  /** A follower throttles by delaying acknowledgements, which works only if few pushes are in flight (KIP-73). */
+  /** A follower throttles by delaying its acknowledgements. That works only if few pushes are in flight (KIP-73). */
   #isPacedByFollower({ partition: { leader, settings, index } }: PushSession): boolean {
     const { follower } = this.#stream
     const throttled = settings['follower.replication.throttled.replicas']
@@ -372,7 +372,7 @@ export class Pusher implements SessionOwner {
     this.#catchUpOf(session).reads--
   }
 
-  /** Maximum bytes read for a push, unless its first batch is larger. */
+  /** The maximum number of bytes to read for one push. The first batch may exceed this limit. */
   get #readBytesMax(): number {
     const { config, limits } = this.#context
     return Math.min(config['replica.fetch.max.bytes'], limits.wholePushBytesMax, this.#stream.windowBytes)

@@ -14,7 +14,7 @@ export function restartFollower(log: PartitionLog, say: (restart: Restart) => vo
   if (offset === undefined) return say({ resetTo: log.logStartOffset })
   log.tier.prefixAt(offset).then(
     (prefix) => say({ afterTier: prefix }),
-    // Either retention removed the segment or the disk failed. The log reports a failed disk. The follower retries.
+    // Retention removed the segment, or the disk failed. The log reports disk failures. The follower will retry.
     () => say({ errorCode: ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE })
   )
 }

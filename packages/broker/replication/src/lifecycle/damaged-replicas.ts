@@ -57,7 +57,7 @@ export class DamagedReplicas {
     this.#ports.alterPartition.submit(withdrawal)
   }
 
-  /** Whether the replica may restart empty: it was withdrawn, and another broker leads in that epoch or later. */
+  /** Whether the replica may restart empty. It must be withdrawn, with another leader in that epoch or later. */
   mayStartEmpty(partition: Partition): boolean {
     const damaged = this.#damaged.get(partition)
     const { leader, leaderEpoch } = partition.metadata
@@ -65,7 +65,7 @@ export class DamagedReplicas {
     return leader !== NO_BROKER && leader !== this.#ports.context.self.brokerId && this.#ports.logs.usable
   }
 
-  /** Called when the metadata changes before a replica can restart. The replica may have won an unclean election. */
+  /** Called if the metadata changes while a replica is waiting to restart. It may have won an unclean election. */
   recheck(partition: Partition): void {
     const damaged = this.#damaged.get(partition)
     const leads = partition.metadata.leader === this.#ports.context.self.brokerId
@@ -74,7 +74,7 @@ export class DamagedReplicas {
     this.#ports.alterPartition.submit(damaged.withdrawal)
   }
 
-  /** Sets the replica's log aside without creating a new one. If that fails, the replica stays marked as damaged. */
+  /** Renames the replica's log directory and creates no new log. On failure, the replica stays marked as damaged. */
   async setAside(partition: Partition): Promise<void> {
     const { context, logs } = this.#ports
     const { leader, leaderEpoch } = partition.metadata

@@ -41,7 +41,7 @@ export class EmptyLeaders {
     const { isr, leaderEpoch } = partition.metadata
     if (this.#lookups.get(partition)?.leaderEpoch !== leaderEpoch) this.cancel(partition)
     const firstEpoch = originOf(image, partition.topicId)?.epoch ?? 0
-    // An election from outside the ISR always results in an ISR of one.
+    // Electing a leader from outside the ISR always results in an ISR with one member.
     if (!isr.includes(self.brokerId)) this.#complete.delete(partition)
     else if (isr.length > 1 || leaderEpoch === firstEpoch) this.#complete.add(partition)
   }

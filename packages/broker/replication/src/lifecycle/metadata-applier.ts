@@ -54,7 +54,7 @@ export class MetadataApplier {
     for (const broker of delta.brokers) this.#applyBroker(broker)
   }
 
-  /** When this broker's epoch or registration changes, it may become able to act as a leader or follower. */
+  /** Called when this broker's epoch or registration changes. The broker may now be able to lead or follow. */
   registrationChanged(): void {
     if (this.#phase !== 'running') return this.#maybeBegin()
     const { partitions, lifecycle, followerStreams } = this.#ports
@@ -106,7 +106,7 @@ export class MetadataApplier {
     for (const partition of this.#partitionsOf(everyTopic ? undefined : topics)) lifecycle.reconfigure(partition)
   }
 
-  /** An empty name is the cluster-wide default for brokers. */
+  /** An empty name refers to the cluster-wide default for brokers. */
   #concernsUs(brokerName: string): boolean {
     return brokerName === '' || brokerName === String(this.#ports.context.self.brokerId)
   }

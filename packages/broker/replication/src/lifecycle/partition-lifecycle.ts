@@ -97,7 +97,7 @@ export class PartitionLifecycle implements PartitionHost {
     this.#noteDeletion(name, this.#deleteLog({ name, topicId, partition }))
   }
 
-  /** Sets a log aside because it is no longer assigned to this broker after a quorum recovery. */
+  /** Renames a log's directory because the log is no longer assigned to this broker after a quorum recovery. */
   setAsideForgotten({ topic, partition, topicId }: LogIdentity): void {
     const name = `${topic}-${partition}`
     this.#noteDeletion(name, this.#setAsideForgotten({ name, topicId, partition }))
@@ -216,7 +216,7 @@ export class PartitionLifecycle implements PartitionHost {
     this.#ports.leaderStreams.roleChanged(partition)
   }
 
-  /** A damaged or lost replica restarts with an empty log, but only after its old log is set aside or abandoned. */
+  /** A damaged or lost replica restarts with an empty log, but only after its old log has been renamed or abandoned. */
   #settleDamaged(partition: Partition, damage: Error): void {
     if (!this.#damaged.mayStartEmpty(partition)) {
       this.#takeOffline(partition, damage.message, levelOf(damage))
@@ -233,7 +233,7 @@ export class PartitionLifecycle implements PartitionHost {
     })
   }
 
-  /** The metadata for the withdrawal may have arrived before the controller's response. */
+  /** The metadata that records the withdrawal may have arrived before the controller's response. */
   #onWithdrawn(partition: Partition): void {
     if (!this.#damaged.mayStartEmpty(partition) || partition.busy !== undefined) return
     partition.leaveRole()
@@ -305,7 +305,7 @@ interface DeletedLog extends Pick<LogIdentity, 'topicId' | 'partition'> {
   readonly name: string
 }
 
-/** A log dir failure is already logged once as an error, so the affected partitions use the warning level. */
+/** The partitions of a failed log dir only log warnings, because the failure was already logged as an error. */
 function levelOf(failure: Error): 'warn' | 'error' {
   return failure instanceof LogDirOfflineError ? 'warn' : 'error'
 }

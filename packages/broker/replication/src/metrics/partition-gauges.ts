@@ -12,7 +12,7 @@ export interface PartitionGaugeSources {
   readonly partitionSeriesMax: number
 }
 
-/** Only the first `partitionSeriesMax` replicas get metric series. Thousands of series would make scrapes expensive. */
+/** Only the first `partitionSeriesMax` replicas get their own metrics. Thousands would make scrapes expensive. */
 export function keepPartitionGauges(
   metrics: Metrics,
   { partitions, image, partitionSeriesMax: seriesMax }: PartitionGaugeSources

@@ -14,7 +14,7 @@ export class AppendQueue<Append> {
     return this.#waiting.size === 0
   }
 
-  /** Whether the append has to wait. If so, it is queued and runs later. */
+  /** Queues the append if it has to wait, and returns whether it did so. A queued append runs later. */
   waits(partition: Partition | undefined, append: Append): boolean {
     const waiting = partition === undefined ? undefined : this.#waiting.get(partition)
     waiting?.push(append)

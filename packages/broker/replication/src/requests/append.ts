@@ -80,7 +80,7 @@ export class Appender {
     void this.#queue.hold(preparation.partition, this.#prepareAndAppend(append, preparation))
   }
 
-  /** Appends the entry, or returns the preparation that it needs first. */
+  /** Appends the entry. If the batch has to be prepared first, returns a description of that work instead. */
   #tryAppend(append: EntryAppend): Preparation | undefined {
     const { topicId, partition: index } = append.entry
     const led = this.#partitions.findLed(topicId, index, NO_EPOCH)
@@ -172,7 +172,7 @@ export class Appender {
   }
 }
 
-/** Rejections caused by the client or the network are not counted as failures of this broker. */
+/** Rejections that the client or the network caused do not count as broker failures. */
 function countRefusal({ meters }: Partition, code: number, bytes: number): void {
   switch (code) {
     case ErrorCode.MESSAGE_TOO_LARGE:
@@ -235,7 +235,7 @@ export class DelayedProduce implements Expiring {
     if (!this.#sealed || this.#unanswered > 0) return
     this.cancelTimeout?.()
     const done = this.#done
-    // Drop the callback. Queues retain finished waits for a while, and would otherwise keep the records in memory.
+    // Drop the callback, which keeps the records in memory. A finished wait stays in its queue for a while.
     this.#done = forgotten
     done(this.#outcomes as AppendOutcome[])
   }
@@ -283,7 +283,7 @@ export class AppendWait implements OffsetWait {
     this.#queue.noteOver()
   }
 
-  /** Ends the wait. While a producer has pending requests, it neither sends more nor looks for a new leader. */
+  /** Stops waiting. A producer with pending requests would otherwise neither send more nor look for a new leader. */
   stalled(): void {
     if (this.#isFromClient) this.expire()
   }

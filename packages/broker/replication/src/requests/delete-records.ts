@@ -6,7 +6,7 @@ import type { Led, HostedPartitions } from '../hosted-partitions.ts'
 import type { DeleteRecordsOutcome, Replicas } from '../types.ts'
 import type { Timeouts } from '../scheduling/timeouts.ts'
 
-/** In a request, this special offset stands for the high watermark. */
+/** This special offset in a request means "the high watermark". */
 const HIGH_WATERMARK = -1
 const NO_WATERMARK = Offset(-1)
 

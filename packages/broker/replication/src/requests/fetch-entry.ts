@@ -58,7 +58,7 @@ const answer = (outcome: FetchOutcome): FetchPlan => ({ kind: 'answer', outcome 
  * Returns a follower's response when only the leader knows whether there is more data. Kafka returns
  * OFFSET_OUT_OF_RANGE for an offset that the follower does not have, but clients handle that error badly. kafkajs
  * resets to the earliest or latest offset, librdkafka does the same below the log start offset, and sarama stops the
- * consumer. The error code used here makes all of them return to the leader, as the Java consumer does.
+ * consumer. With the error code used here, they all go back to the leader, as the Java consumer does.
  */
 function askLeader(partitions: HostedPartitions, { partition }: Readable): FetchOutcome {
   return refusedFetch(partitions.refuse(partition, ErrorCode.NOT_LEADER_OR_FOLLOWER))
@@ -88,8 +88,8 @@ function divergence(
 
 /**
  * Handles an offset that is not in the log. OFFSET_OUT_OF_RANGE makes a consumer reset to the earliest or latest
- * offset. If this leader may have been replaced, it avoids that error for offsets beyond its log end, since the new
- * leader may have those offsets.
+ * offset. A leader that may have been replaced does not return that error for offsets beyond its log end, because the
+ * new leader may have those offsets.
  */
 export function outOfRange(partitions: HostedPartitions, found: Readable, offset: Offset): FetchOutcome {
   const { role, log, partition } = found

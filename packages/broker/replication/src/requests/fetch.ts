@@ -122,7 +122,7 @@ class DelayedFetch implements FetchWatcher, Expiring {
       : this.#available < Math.max(1, minBytes)
   }
 
-  /** Records that are still loading from tiered storage count as unavailable, so they do not delay other partitions. */
+  /** Records still being loaded from tiered storage count as unavailable, so they do not delay other partitions. */
   #waitsForTier({ fetchOffset }: FetchEntry, { log }: Readable): boolean {
     const cold = this.#fetcher.context.coldRecordsOf?.(log)
     const coming = cold?.prepare(fetchOffset)
@@ -186,7 +186,7 @@ class DelayedFetch implements FetchWatcher, Expiring {
     this.#done(this.#outcomes)
   }
 
-  /** Returns undefined if the records have not arrived yet. */
+  /** Returns undefined if the records have not arrived from tiered storage yet. */
   #coldSource({ fetchOffset }: FetchEntry, { log }: Readable): Source | undefined {
     const cold = this.#fetcher.context.coldRecordsOf?.(log)
     if (cold === undefined) return noTier

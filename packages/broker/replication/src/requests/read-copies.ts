@@ -3,7 +3,7 @@ import type { HostedPartitions } from '../hosted-partitions.ts'
 import type { FetchEntry, FetchOutcome } from '../types.ts'
 import { fetched, noRecords, readableEnd, refusedFetch } from './fetch-entry.ts'
 
-/** Reads local leader or follower replicas up to the high watermark. It never waits. Used to compare replicas. */
+/** Reads local replicas (leader or follower) up to the high watermark. It never waits. Used to compare replicas. */
 export async function readCopies(
   partitions: HostedPartitions,
   entries: readonly FetchEntry[],
@@ -35,7 +35,7 @@ async function readCopy(partitions: HostedPartitions, entry: FetchEntry, bytesLe
     const options = { maxBytes: Math.min(entry.maxBytes, bytesLeft), upTo, minOneBatch: true }
     return fetched(log, (await log.read(fetchOffset, options)).records)
   } catch {
-    // Either the disk failed, which the log reports, or the records were removed by retention or truncation.
+    // Either the disk failed, or retention or truncation removed the records. The log itself reports disk failures.
     return refusedFetch({ errorCode: ErrorCode.KAFKA_STORAGE_ERROR, leaderHint: undefined })
   }
 }

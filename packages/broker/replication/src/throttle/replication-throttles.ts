@@ -33,7 +33,7 @@ export class ReplicationThrottles {
   }
 }
 
-/** Whether a list of throttled replicas includes this broker's replica. */
+/** Whether this broker's replica is in the given list of throttled replicas. */
 export function isThrottled(replicas: readonly string[], partition: PartitionIndex, self: BrokerId): boolean {
   return replicas.length > 0 && (replicas[0] === '*' || replicas.includes(`${partition}:${self}`))
 }

@@ -55,7 +55,7 @@ const position = (end: number, nowMs = 0): { logEndOffset: Offset; nowMs: number
 describe('a follower that is about to join the ISR', () => {
   const lag = (nowMs: number, pushMs: number) => ({ nowMs, pushMs, waitMsMax: 7_500 })
 
-  /** Broker 3 is outside the ISR. At 10,100 ms it has everything that the leader had at 10,000 ms. */
+  /** Broker 3 is outside the ISR. At 10,100 ms, it has all the records that the leader had at 10,000 ms. */
   function leaderWithLaggard(): LeaderState {
     const leader = leaderOf([one, two])
     attach(leader, two, 20)

@@ -72,7 +72,10 @@ export class Chaos {
     ]
   }
 
-  /** Each seed gets its own mix of faults. Most faults are rare or disabled, so that the rest hit a healthy cluster. */
+  /**
+   * Each seed gets its own mix of faults. Most faults are rare or disabled, so that the other faults hit a healthy
+   * cluster.
+   */
   #someFaults(): Happening[] {
     const faults: Happening[] = [
       { weight: 5, name: 'crash', run: () => this.#crash() },

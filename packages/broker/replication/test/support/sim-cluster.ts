@@ -88,7 +88,6 @@ export class SimCluster implements NodeWorld {
   readonly #failingDirs = new Map<number, readonly string[]>()
   readonly logDirs: readonly string[]
   readonly prepareBatch: PrepareBatch
-  /** Number of messages delivered on all links. */
   delivered = 0
   /** The number of requests that the controller has answered, and whether it currently responds. */
   answered = 0
@@ -248,7 +247,7 @@ export class SimCluster implements NodeWorld {
     else this.#fullDisks.delete(id)
   }
 
-  /** Makes the given log dirs of a broker return errors. All its other dirs work again. */
+  /** Makes the given log dirs of a broker return errors. Any of its other dirs that were failing work again. */
   failDirs(id: number, ...dirs: string[]): void {
     this.#failingDirs.set(id, dirs)
   }
@@ -315,7 +314,7 @@ export class SimCluster implements NodeWorld {
     }
   }
 
-  /** Advances the time. After each timer fires, it lets everything settle. */
+  /** Advances the time, and lets all work settle after each timer fires. */
   async advance(ms: number): Promise<void> {
     const endMs = this.time.nowMs + ms
     await this.settle()

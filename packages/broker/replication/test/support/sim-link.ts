@@ -79,7 +79,7 @@ export class SimLink {
   constructor(followerId: number, leaderId: number, { takesParts }: { readonly takesParts: boolean }) {
     this.followerId = followerId
     this.leaderId = leaderId
-    // On a frozen link, the other side does not see the close either.
+    // If the link is frozen, the other side does not notice that the stream was closed.
     const closeBy = (side: 'follower' | 'leader') => (): void => {
       if (this.frozen) this[side].end({ kind: 'closed', message: 'closed here' })
       else this.end('closed')

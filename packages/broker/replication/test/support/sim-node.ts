@@ -69,7 +69,7 @@ export class SimNode {
   #manager: ReplicaManager | undefined
   brokerEpoch = BrokerEpoch(-1)
   alive = true
-  /** Each metadata index at which all partitions had assumed their roles. */
+  /** The metadata indexes at which all partitions had taken their assigned roles. */
   readonly settledAt: number[] = []
 
   constructor(id: BrokerId, world: NodeWorld, fileSystem: MemoryFileSystem = memoryFileSystem()) {

@@ -23,7 +23,6 @@ export class SimTime implements Clock {
     return new SimScheduler(this)
   }
 
-  /** Runs the deferred task at position `index`. */
   runDeferred(index: number): void {
     const [task] = this.deferred.splice(index, 1)
     if (task?.owner.stopped === false) task.run()

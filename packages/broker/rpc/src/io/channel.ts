@@ -24,7 +24,7 @@ export class Channel {
     client.close()
   }
 
-  /** Called when a deadline expires, because an unconnected channel may wait minutes for a response to its SYN. */
+  /** Called when a deadline expires. A channel that is still connecting might otherwise wait minutes for a SYN-ACK. */
   discardUnlessReady(client: Client): void {
     if (this.#client !== client) return
     if (client.getChannel().getConnectivityState(false) !== connectivityState.READY) this.discard(client)

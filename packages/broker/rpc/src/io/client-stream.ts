@@ -22,7 +22,7 @@ interface Options<RequestInput, Response> {
 /** On an established connection, the timeout for opening a stream is `connectTimeoutMs` times this factor. */
 const CONNECTED_WAITS = 5
 
-/** Times out if the peer does not accept the stream, since a SYN to a dead host may go unanswered for minutes. */
+/** Times out if the peer does not accept the stream. A SYN to a dead host may otherwise go unanswered for minutes. */
 export function openStream<RequestInput, Response>(
   options: Options<RequestInput, Response>
 ): PeerStream<RequestInput, Response> {
@@ -57,7 +57,7 @@ export function openStream<RequestInput, Response>(
     breakDuplex: () => call.cancel()
   })
   let lingering: NodeJS.Timeout | undefined
-  // Until the first read, grpc-js buffers without limit. After that, it stops receiving when its small buffer is full.
+  // Until the first read, grpc-js buffers without limit. Afterwards, it pauses whenever its small buffer is full.
   call.read(0)
   // The server sends its headers when it has accepted the stream.
   call.once('metadata', () => {

@@ -62,7 +62,7 @@ export class DuplexPeerStream<Outgoing, Incoming> implements PeerStream<Outgoing
     return !this.#full
   }
 
-  /** The window reopens once it is half empty, so that the sender is not called back for each message. */
+  /** The window reopens only when it is half empty, so that the sender does not get a callback for every message. */
   #written(bytes: number): void {
     this.#waitingBytes -= bytes
     if (!this.#full || this.#end !== undefined || this.#waitingBytes > this.#options.limits.sendWindowBytes / 2) return
@@ -118,7 +118,7 @@ export class DuplexPeerStream<Outgoing, Incoming> implements PeerStream<Outgoing
     if (this.#handlers !== undefined) this.#report(end)
   }
 
-  /** Reports asynchronously, never from within `close` or `listen`, so that callers are not re-entered. */
+  /** Reports the end asynchronously, never from within `close` or `listen`. This avoids re-entering the caller. */
   #report(end: StreamEnd): void {
     queueMicrotask(() => this.#handlers?.onEnd(end))
   }

@@ -17,11 +17,11 @@ interface Reader {
 }
 
 /**
- * Carries the messages of a grpc-js streaming call, while grpc-js still opens, monitors and ends the call.
+ * Carries the messages of a grpc-js streaming call. grpc-js still opens, monitors and ends the call.
  *
- * grpc-js copies each message on both sides, and passes it through promises for filters and interceptors that are not
- * used here. So once the call is established, messages use its HTTP/2 stream directly. The bytes on the wire are the
- * same (ADR 0017).
+ * grpc-js copies each message on both sides. It also passes each message through promises for filters and interceptors
+ * that are not used here. So once the call is established, this class uses the HTTP/2 stream directly. The bytes on the
+ * wire are the same (ADR 0017).
  */
 export class MessagePipe {
   readonly #call: Call
@@ -46,7 +46,7 @@ export class MessagePipe {
     if (stream === undefined || stream.readableDidRead) return
     this.#direct = stream
     stream.removeAllListeners('data').on('data', (chunk: Buffer) => this.#receive(stream, chunk))
-    // Node pushes each HTTP/2 frame of 16 KiB separately. Skipping the stream's own bookkeeping saves a tick per frame.
+    // Node pushes each 16 KiB HTTP/2 frame separately. Bypassing the stream's bookkeeping saves one tick per frame.
     const push = stream.push.bind(stream)
     stream.push = (chunk: Buffer | null): boolean => {
       if (chunk === null || stream.readableFlowing !== true || stream.readableLength > 0) return push(chunk)
@@ -78,7 +78,7 @@ export class MessagePipe {
     this.#direct?.resume()
   }
 
-  /** Discards further messages. They must still be read, because otherwise the stream would never close. */
+  /** Discards all further messages. The stream must still be read, or it would never close. */
   discard(): void {
     this.#discards = true
     this.#call.resume()

@@ -12,7 +12,7 @@ export interface StreamMeter {
 
 export type StreamMeters = (method: string) => StreamMeter
 
-/** Creates the metrics of each method once. */
+/** Creates the metrics for each method only once. */
 export function streamMeters(metrics: Metrics): StreamMeters {
   const meters = new Map<string, StreamMeter>()
   return (method) => {

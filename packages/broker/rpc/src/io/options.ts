@@ -20,7 +20,7 @@ export function serverOptions(limits: PeerLimits): ChannelOptions {
 export function channelOptions(limits: PeerLimits): ChannelOptions {
   return {
     ...commonOptions(limits),
-    // A channel with its own subchannel pool connects immediately, even while other channels are backing off.
+    // A channel that has its own subchannel pool connects immediately, even while other channels are backing off.
     'grpc.use_local_subchannel_pool': 1,
     'grpc-node.flow_control_window': limits.receiveWindowBytes,
     // Disable transparent retries, because requests may have side effects. This also removes the retry buffer, so a

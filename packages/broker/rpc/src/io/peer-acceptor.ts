@@ -10,7 +10,7 @@ export interface RefusedClient extends TlsRefusal {
 
 export interface PeerAcceptorOptions {
   readonly security: PeerSecurity
-  /** Takes over the connection of a node. */
+  /** Takes ownership of a connection from another node. */
   readonly onPeer: (socket: Socket) => void
   readonly onRefused: (client: RefusedClient) => void
 }

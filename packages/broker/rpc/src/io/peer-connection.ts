@@ -38,7 +38,7 @@ export interface PeerConnectionOptions {
 const SMALL_CALL_BYTES_MAX = 64 * 1024
 
 /**
- * After one of these statuses, the next request resolves the name again and reconnects. A rejection may come from
+ * After one of these statuses, the next request repeats the DNS lookup and reconnects. A rejection may come from
  * another node that has taken over the address. Without a reconnect, the connection to that node would stay open even
  * after DNS is corrected.
  */

@@ -7,7 +7,7 @@ import { WireWriter } from './wire-writer.ts'
 const PREFIX_BYTES = 5
 /** Smaller fields are cheaper to copy than to write as separate chunks. */
 const VIEW_BYTES_MIN = 4096
-/** Large enough for any replication message. Pages only use memory once they are written to. */
+/** Large enough for any replication message. A page uses no physical memory until it is first written. */
 const SCRATCH_BYTES = 2 * 1024 * 1024
 let scratch: Buffer | undefined
 
@@ -66,7 +66,7 @@ class ChunkWriter extends WireWriter {
   }
 }
 
-/** Splits a byte stream into messages. A message that spans chunks is copied. Any other message is a view. */
+/** Splits a byte stream into messages. Messages that span chunks are copied. All others are returned as views. */
 export class MessageSplitter {
   /** If true, a message is valid only until `onMessage` returns, and its buffer is then reused. */
   reusesBuffers = false

@@ -8,7 +8,7 @@ export function createReader(bytes: Uint8Array): Reader {
 
 export const noBytes: Buffer = Buffer.alloc(0)
 
-/** protobufjs returns a 64-bit integer as a Long if that package is installed, and as a number otherwise. */
+/** protobufjs returns a 64-bit integer as a Long if the `long` package is installed, and as a number otherwise. */
 export function readSint64(reader: Reader): number {
   const value = reader.sint64() as unknown as number | { toNumber(): number }
   return typeof value === 'number' ? value : value.toNumber()
@@ -19,7 +19,7 @@ export function readBytes(reader: Reader): Buffer {
   return reader.bytes() as Buffer
 }
 
-/** The end of the nested message that starts here. */
+/** Returns the end position of the nested message that starts here. */
 export function readEnd(reader: Reader): number {
   const length = reader.size()
   const end = reader.pos + length

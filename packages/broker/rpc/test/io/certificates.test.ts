@@ -1,4 +1,5 @@
-// Tests mutual TLS between nodes. Other clients must be rejected, even some whose certificates come from the same CA.
+// Tests mutual TLS between nodes. Clients that are not nodes must be rejected, even if the same CA signed their
+// certificates.
 import { copyFileSync } from 'node:fs'
 import { readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -73,7 +74,10 @@ const ping = (connection: PeerConnection): Promise<unknown> =>
     (error: unknown) => error
   )
 
-/** One function per service on the port. Each makes a call and resolves once that call has failed or succeeded. */
+/**
+ * Has one function for each service on the port. Each function makes a call and resolves when the call fails or
+ * succeeds.
+ */
 const services: Readonly<Record<string, (connection: PeerConnection) => Promise<unknown>>> = {
   raft: async (connection) => {
     const stream = connection.raft()

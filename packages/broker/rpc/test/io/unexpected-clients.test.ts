@@ -68,7 +68,7 @@ describe('a connection to the peer port', () => {
     socket.write(bytes.subarray(0, size))
     await new Promise((resolve) => setImmediate(resolve))
     socket.write(bytes.subarray(size))
-    // The server may send its own SETTINGS immediately, but it can only acknowledge ours after it has read them.
+    // The server may send its own SETTINGS frame immediately. It can acknowledge ours only after reading it.
     const responses = new Set<string>()
     let rest: Buffer = Buffer.alloc(0)
     for await (const chunk of socket) {

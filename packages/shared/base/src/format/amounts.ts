@@ -6,7 +6,7 @@ export function sizeText(bytes: number): string {
   return `${(bytes / 1024 ** power).toFixed(power === 0 ? 0 : 1)} ${binaryUnits[power]}`
 }
 
-/** Returns text like `1,204` or `0.5`. Large integers keep every digit. Avoids Intl, which keeps data in memory. */
+/** Returns text like `1,204` or `0.5`. Large integers keep every digit. Intl is avoided to save memory. */
 export function countText(amount: number | bigint | string): string {
   const rounded = typeof amount === 'number' && !Number.isInteger(amount) ? Number(amount.toFixed(1)) : amount
   return String(rounded).replaceAll(/\B(?=(?:\d{3})+(?:\.|$))/g, ',')

@@ -2,7 +2,7 @@ import { countText, plural } from './amounts.ts'
 
 const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, min: 60_000, h: 3_600_000, d: 86_400_000 }
 
-/** The text that error messages use to describe the syntax that `parseSpan` accepts. */
+/** Describes the syntax that `parseSpan` accepts. Used in error messages. */
 export const spanWords = 'a number and a unit, as in 500ms, 30s, 5m, 2h or 1d'
 
 /** Parses a duration such as `30s` into milliseconds. Returns undefined if the text is not a duration. */

@@ -19,7 +19,7 @@ import { topicDefaultKeys } from './broker/topic-default-keys.ts'
 import { transactionKeys } from './broker/transaction-keys.ts'
 import { unsupportedKeys } from './broker/unsupported-keys.ts'
 
-/** Every key of `server.properties` that a node acts on. */
+/** All `server.properties` keys that a node uses. */
 export const brokerKeys = {
   ...nodeKeys,
   ...quorumKeys,

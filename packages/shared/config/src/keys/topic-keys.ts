@@ -42,7 +42,7 @@ const subjectNameStrategy = (field: string): ReturnType<typeof stringKey> =>
     doc: `The subject that is checked by confluent.${field}.schema.validation: TOPIC-${field}, the name of the record type, or TOPIC-NAME.`
   })
 
-/** Every topic config that Gregor acts on, with Kafka's names, defaults and bounds. */
+/** All topic configs that Gregor uses, with Kafka's names, defaults and bounds. */
 export const topicKeys = configKeys({
   'cleanup.policy': listKey({
     defaultValue: ['delete'],

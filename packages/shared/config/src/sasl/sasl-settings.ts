@@ -35,7 +35,7 @@ export interface SaslSettings {
   readonly frameBytesMax: number
 }
 
-/** A config problem that prevents logins. The node must not start with less security than the file specifies. */
+/** A config problem that prevents logins. The node must not start with weaker security than was configured. */
 export interface SaslProblem {
   readonly key: string
   readonly message: string
@@ -131,7 +131,7 @@ const tokenHandlers = ['', 'secured.'].map(
   (subpackage) => `org.apache.kafka.common.security.oauthbearer.${subpackage}OAuthBearerValidatorCallbackHandler`
 )
 
-/** Rejects a custom class for checking passwords or tokens. Ignoring it could admit users whom it would reject. */
+/** Rejects a custom class for checking passwords or tokens. Ignoring the class could admit users that it rejects. */
 function rejectCustomHandler({ config, listener, name, reject }: MechanismOptions): void {
   const key = nameInForce(config, { listener, mechanism: name }, 'sasl.server.callback.handler.class')
   if (key === undefined) return

@@ -68,7 +68,7 @@ class MatchSearch {
     let distance = 0
     let position = this.#last[this.#hash(at)]!
     for (let attempts = this.#attemptsMax; position >= 0 && attempts > 0 && bytes < enough; attempts--) {
-      // Skip a candidate unless it also matches at the byte just past the best match so far.
+      // Skip this candidate unless it also matches at the first byte after the best match so far.
       if (block[position + bytes] === block[at + bytes]) {
         let same = 0
         while (same < bytesMax && block[position + same] === block[at + same]) same++

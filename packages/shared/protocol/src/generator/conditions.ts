@@ -1,6 +1,6 @@
 import { covers, type VersionRange } from '../schema/versions.ts'
 
-/** Returns code that tests whether the version is in `range`, or undefined if all versions in `reach` are. */
+/** Returns code that tests whether the version is in `range`, or undefined if `range` covers all of `reach`. */
 export function inRange(range: VersionRange, reach: VersionRange): string | undefined {
   if (covers(range, reach)) return undefined
   const low = range.min > reach.min ? `version >= ${range.min}` : ''

@@ -29,7 +29,7 @@ export interface BatchOptions {
   readonly control?: boolean
   /** If set, all records get this timestamp instead of their own. */
   readonly logAppendTime?: number
-  /** The time after which compaction may remove an end marker or a batch of only tombstones (KIP-534). */
+  /** After this time, compaction may remove an end marker or a batch that contains only tombstones (KIP-534). */
   readonly deleteHorizon?: number
 }
 

@@ -28,7 +28,7 @@ export function buildEndTransactionBatch(marker: EndTransaction): Buffer {
   })
 }
 
-/** Returns the type in a control record's key, or undefined for types unrelated to transactions. */
+/** Reads the record type from a control record's key. Returns undefined for types unrelated to transactions. */
 export function controlRecordTypeOf(key: Buffer | null): ControlRecordType | undefined {
   if (key === null || key.length < 4) return undefined
   const type = key.readInt16BE(2)

@@ -3,7 +3,7 @@ import type { RecordError, RecordsFault } from './validate.ts'
 
 /** The rules that a leader checks for each record, in addition to its checks of the batch header. */
 export interface RecordRules {
-  /** True for a compacted topic. There, a keyless record would be acknowledged and then lost during compaction. */
+  /** True for a compacted topic, in which a keyless record would be acknowledged and then lost during compaction. */
   readonly needsKeys: boolean
   /** How far a producer's timestamps may differ from the broker's clock. Undefined with LogAppendTime. */
   readonly timestamps: TimestampRules | undefined

@@ -79,7 +79,7 @@ export function readVarlong(source: Source): number {
   return readLongVarlong(source, BigInt(value))
 }
 
-/** Reads the rest of a varlong whose first 28 bits have been read. */
+/** Reads the rest of a varlong. The first 28 bits have already been read. */
 function readLongVarlong(source: Source, first: bigint): number {
   let value = first
   for (let shift = 28n; shift < 70n; shift += 7n) {

@@ -12,9 +12,9 @@ export interface ClientFirst {
   readonly nonce: string
   /** Comma-separated `name=value` pairs, or '' for none. */
   readonly extensions: string
-  /** The part before the user name. The final message must repeat this part. */
+  /** The part of the message that precedes the user name. The final message must repeat it. */
   readonly header: string
-  /** The rest of the message. Both sides sign this text. */
+  /** The rest of the message. The client and the server both sign this text. */
   readonly bare: string
 }
 
@@ -29,7 +29,7 @@ export interface ClientFinal {
   readonly header: string
   readonly nonce: string
   readonly proof: Buffer
-  /** The message without the proof. Both sides sign this text. */
+  /** The message without the proof. The client and the server both sign this text. */
   readonly withoutProof: string
 }
 

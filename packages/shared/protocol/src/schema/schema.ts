@@ -26,7 +26,7 @@ export type FieldType =
   | { readonly kind: 'array'; readonly element: ScalarType | Struct }
 
 export interface FieldOptions {
-  /** The versions in which null is allowed. In other versions, both encoding and decoding reject it. */
+  /** The versions in which null is allowed. In other versions, the encoder and the decoder both reject null. */
   readonly nullable?: Versions
   /** The tag number of a tagged field (KIP-482). Absent for an untagged field. */
   readonly tag?: number

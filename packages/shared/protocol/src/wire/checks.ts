@@ -8,12 +8,12 @@ export function checkVersion(message: string, version: number, min: number, max:
   }
 }
 
-/** Throws because a non-ignorable field is set, but the version does not have that field. */
+/** Throws an error for a non-ignorable field that is set but does not exist in this version. */
 export function notInVersion(field: string, version: number): never {
   throw new ProtocolError(ErrorCode.UNSUPPORTED_VERSION, `${field} cannot be sent in version ${version}`)
 }
 
-/** Throws because a field is null, but the version does not allow null there. */
+/** Throws an error for a null field in a version that does not allow null. */
 export function nullNotAllowed(field: string, version: number): never {
   throw malformed(`${field} must not be null in version ${version}`)
 }

@@ -4,7 +4,7 @@ export const INT64_MAX = 2 ** 63
 /** The codec represents -2^63 exactly. */
 export const INT64_MIN = -(2 ** 63)
 
-/** The place value of the upper half of an int64. */
+/** The multiplier for the upper 32 bits of an int64. */
 export const TWO_TO_32 = 2 ** 32
 
 /** A double can represent an int64 exactly if its upper half is between -2^21 and 2^21 - 1. */

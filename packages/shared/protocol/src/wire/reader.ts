@@ -7,7 +7,7 @@ export interface ReaderOptions {
   readonly start?: number
   /** The position just past the last byte that may be read. */
   readonly end?: number
-  /** The limit on the total number of array elements. Use a small value for clients that have not authenticated. */
+  /** Limits the total number of array elements. Use a small value for unauthenticated clients. */
   readonly elementsMax?: number
 }
 

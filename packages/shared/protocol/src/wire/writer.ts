@@ -2,14 +2,14 @@ import { invariant } from '@gregor/base'
 import { INT64_MAX, INT64_MIN, TWO_TO_32 } from './int64.ts'
 import { unencodable } from './protocol-error.ts'
 
-/** Records of at least this size are passed by reference. Copying smaller ones is cheaper than adding a chunk. */
+/** Records of at least this size are passed by reference. For smaller ones, a copy is cheaper than an extra chunk. */
 const REFERENCE_BYTES_MIN = 2048
 
 /** Strings of up to this many characters are written byte by byte. Their length fits in one byte. */
 const SHORT_STRING = 48
 
 interface Reference {
-  /** How many bytes of the writer's own buffer come before the records. */
+  /** The number of bytes in the writer's own buffer that precede the records. */
   readonly position: number
   readonly records: Buffer
 }

@@ -43,7 +43,7 @@ describe.each(API_KEYS)('$name', ({ key, versions }) => {
     for (let version = versions.min; version <= versions.max; version++) {
       for (const bytes of samples(key, version, 2)) {
         const lengths = Array.from(bytes.keys())
-        // Use a single expectation, because a jest expectation takes longer than the decoding that it checks.
+        // Use a single expectation, because each jest expectation takes longer than the decoding itself.
         const taken = lengths.filter((length) => attempt(api, bytes.subarray(0, length), version) === undefined)
         expect({ version, taken }).toEqual({ version, taken: [] })
       }

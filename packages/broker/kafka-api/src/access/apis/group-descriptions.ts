@@ -82,7 +82,7 @@ const hiddenTopics = {
 /** Indicates that authorized operations were not requested. Versions without the field allow no other value. */
 const NOT_REQUESTED = -2147483648
 
-/** Removes operations that the client may not perform from the authorized operations, if requested (KIP-430). */
+/** If the client requested its authorized operations, removes those that it may not perform (KIP-430). */
 function withOperations<
   Described extends { readonly groupId: string; readonly authorizedOperations?: number | undefined }
 >(described: Described, client: ClientPermissions): Described {

@@ -1,7 +1,7 @@
 import type { ConfigKey } from '../../config-key.ts'
 import { keyRows, type KeyRow } from '../key-rows.ts'
 
-/** Apache Kafka keys for components that Gregor does not have. A config file can keep setting them. */
+/** Apache Kafka keys for components that Gregor does not have. They are accepted in a config file but ignored. */
 export const ignoredKeys: Readonly<Record<string, ConfigKey>> = Object.fromEntries([
   ...group('a broker has one event loop and sizes its I/O thread pool automatically.', [
     ['num.network.threads', 'int', 3, { min: 1, dynamic: true, scope: 'listener' }],

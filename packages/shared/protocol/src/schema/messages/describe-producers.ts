@@ -1,6 +1,6 @@
 import { api, array, int16, int32, int64, string, struct } from '../schema.ts'
 
-/** Lists the producers for which a partition has state (KIP-664). */
+/** Lists the producers that a partition is tracking (KIP-664). */
 export const describeProducers = api({
   key: 61,
   name: 'DescribeProducers',
