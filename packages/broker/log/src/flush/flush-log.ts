@@ -12,6 +12,8 @@ import { syncSegment, rewriteSegment } from './rewrite-segment.ts'
 const INDEX_ENTRIES_PENDING_MAX = 1024
 /** A log counts as having readers for this long after its files were last read. */
 const READER_IDLE_MS = 60_000
+/** Maximum number of closed segments whose indexes and snapshots are written concurrently. */
+const COMPLETED_TOGETHER_MAX = 8
 
 export interface FlushOptions {
   /** If true, the data is synced to the log's own files even if no acknowledgement requires that. */
@@ -23,7 +25,7 @@ export interface FlushOptions {
  * Writes everything that was appended before the call, oldest segment first. The data is synced if acknowledgements
  * require it or `sync` is set. Needs exclusive access to the log's files.
  *
- * A closed segment is complete and durable before anything is written to the next segment, so a crash always leaves a
+ * A closed segment's batches are durable before anything is written to the next segment, so a crash always leaves a
  * prefix of the log.
  */
 export async function flushLog(state: LogState, services: LogServices, options: FlushOptions): Promise<void> {
@@ -33,8 +35,9 @@ export async function flushLog(state: LogState, services: LogServices, options: 
     state.obsolete.shift()
   }
   while (state.closing.length > 0) {
-    await completeSegment(state, services, state.closing[0]!)
-    state.closing.shift()
+    const group = state.closing.slice(0, COMPLETED_TOGETHER_MAX)
+    await completeSegments(state, services, group)
+    state.closing.splice(0, group.length)
     options.onProgress()
     if (state.flushedOffset >= goal) break
   }
@@ -120,13 +123,23 @@ function isUnread(state: LogState, services: LogServices): boolean {
   return state.isFollowing && services.clock.monotonicMs() - state.fileReadMs > READER_IDLE_MS
 }
 
-/** Makes a closed segment's batches, indexes, producer snapshot and leader epochs complete and durable. */
-async function completeSegment(state: LogState, services: LogServices, closing: ClosingSegment): Promise<void> {
-  const { segment } = closing
-  await writeSegment(state, services, segment, { to: segment.sizeBytes, sync: true })
-  indexMaxTimestamp(segment)
-  await persistIndexes(segment, services, { sync: true })
-  await allEnded([writeSnapshot(state, services, closing), saveEpochs(state, services)])
+/**
+ * Makes the batches, indexes, producer snapshots and leader epochs of closed segments complete and durable. Only the
+ * batches need to be written in order. The other files are written concurrently, so that a follower with a backlog of
+ * small segments is faster than its leader and catches up.
+ */
+async function completeSegments(
+  state: LogState,
+  services: LogServices,
+  group: readonly ClosingSegment[]
+): Promise<void> {
+  for (const { segment } of group) {
+    await writeSegment(state, services, segment, { to: segment.sizeBytes, sync: true })
+    indexMaxTimestamp(segment)
+  }
+  // Recovery trusts the transaction indexes up to a snapshot, so all indexes must be durable before any snapshot is.
+  await allEnded(group.map(({ segment }) => persistIndexes(segment, services, { sync: true })))
+  await allEnded([...group.map((closing) => writeSnapshot(state, services, closing)), saveEpochs(state, services)])
   await services.fileSystem.syncDirectory(state.directory)
-  advance(state, segment.nextOffset, true)
+  advance(state, group.at(-1)!.segment.nextOffset, true)
 }

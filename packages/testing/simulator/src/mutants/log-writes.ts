@@ -38,7 +38,7 @@ export const logWriteMutants: readonly Mutant[] = [
   },
   {
     name: 'log-closed-segment-not-synced',
-    in: 'completeSegment',
+    in: 'completeSegments',
     find: 'await writeSegment(state, services, segment, { to: segment.sizeBytes, sync: true });',
     replace: 'await writeSegment(state, services, segment, { to: segment.sizeBytes, sync: false });',
     breaks: 'A closed segment is considered durable without a sync.',
