@@ -84,7 +84,7 @@ export function judgeRecord(facts: RecordFacts): RecordSentences {
   if (deadLetter !== undefined && (isDone || report === undefined)) return deadLetterSentences(deadLetter)
   if (question.offset < logStart)
     return {
-      status: 'it has been deleted',
+      status: 'it is deleted',
       details: [`${name} begins at offset ${logStart}. Retention deletes records whether they are done or not.`]
     }
   if (isDone) return doneSentences(facts, startOffset!)

@@ -68,7 +68,7 @@ If this attempt fails, the record is delivered again.`)
 
   test('explains offsets that are outside the log', () => {
     expect(explanation({}, { logEnd: 17 })).toContain('there is no such record yet')
-    expect(explanation({}, { logStart: 18 })).toContain('it has been deleted')
+    expect(explanation({}, { logStart: 18 })).toContain('it is deleted')
   })
 
   test('warns that the record might have been skipped if the group started at the end of the log', () => {
