@@ -100,6 +100,20 @@ describe('group commit', () => {
     expect(done).toEqual(['write', 'sync', 'write', 'sync', 'write', 'sync'])
   })
 
+  test('writes the indexes of several full segments together, and their snapshots only afterwards', async () => {
+    const started: string[] = []
+    const disk = memoryFileSystem({
+      before: ({ kind, path }) => {
+        const suffix = /\.(log|index|snapshot)$/.exec(path)?.[1]
+        if (suffix !== undefined && (kind === 'sync' || kind === 'replace')) started.push(suffix)
+      }
+    })
+    const log = await (await openLogs(disk)).open(orders, { ...smallLog, 'segment.bytes': 200 })
+    for (let index = 0; index < 4; index++) append(log, ['x'.repeat(100)])
+    await flushed(log)
+    expect(started.join(' ')).toBe('log log log index index index snapshot snapshot snapshot log')
+  })
+
   test('limits the number of concurrent flushes per log dir', async () => {
     const { disk, done, shut, open } = gatedDisk()
     const logs = await openLogs(disk, { flushConcurrencyMax: 2 })
