@@ -247,7 +247,7 @@ describe('restore', () => {
     await remove(old)
     await old.pass(2000)
     const stage = await successor(old)
-    await expect(restore(stage, { from: 's3://other' })).rejects.toThrow('This cluster uses s3://simulated,')
+    await expect(restore(stage, { from: 's3://other' })).rejects.toThrow('This cluster uses s3://simulated.')
     await expect(restore(stage, { topics: ['x'] })).rejects.toThrow('The bucket has no topic x')
     expect((await restore(stage)).topics).toMatchObject([{ outcome: 'deleted' }])
     await settled(stage, undelete(stage))

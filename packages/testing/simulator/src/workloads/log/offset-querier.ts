@@ -58,12 +58,13 @@ export class OffsetQuerier extends PeriodicClient {
     const { offset, leaderEpoch } = result
     const who = this.client.name
     if (timestamp === LATEST) {
-      if (offset < 0) throw new Violation('B29', `${name}: ${who} was told that the latest offset is ${offset}`)
+      if (offset < 0)
+        throw new Violation('B29', `${name}: ${who} received a response saying that the latest offset is ${offset}`)
       return claims.answer(end, { leaderEpoch, claimed: offset, who })
     }
     if (timestamp === EARLIEST && (offset < 0 || offset > deletions.most)) {
       const most = `at most ${deletions.most} records were deleted`
-      throw new Violation('P15', `${name}: ${who} was told that the log starts at ${offset}; ${most}`)
+      throw new Violation('P15', `${name}: ${who} received a response saying that the log starts at ${offset}; ${most}`)
     }
   }
 

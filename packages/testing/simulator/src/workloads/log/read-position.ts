@@ -54,7 +54,7 @@ export function advance(position: ReadPosition, asked: Asked, data: PartitionDat
   if (logStartOffset > history.deletions.most) {
     throw new Violation(
       'P15',
-      `${where} was told that the log starts at ${logStartOffset}, but no client deleted records up to that offset`
+      `${where} received a response saying that the log starts at ${logStartOffset}, but no client deleted records up to that offset`
     )
   }
   if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
@@ -65,7 +65,7 @@ export function advance(position: ReadPosition, asked: Asked, data: PartitionDat
   if (errorCode !== ErrorCode.NONE) return true
   if (divergingEpoch.endOffset >= 0) {
     const { epoch, endOffset } = divergingEpoch
-    const message = `${where} was told that epoch ${epoch} ends at ${endOffset}, but it had read epoch ${asked.lastEpoch}`
+    const message = `${where} received a response saying that epoch ${epoch} ends at ${endOffset}, but it had read epoch ${asked.lastEpoch}`
     throw new Violation('P13', message)
   }
   const claim = { leaderEpoch: asked.leaderEpoch, claimed: highWatermark, who: asked.who }

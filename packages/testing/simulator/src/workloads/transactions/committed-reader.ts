@@ -94,7 +94,7 @@ export class CommittedReader {
     if (data.divergingEpoch.endOffset >= 0) {
       throw log.violation(
         'P13',
-        `${this.#process.name}, at offset ${this.offset}, was told that records it has read were truncated`
+        `${this.#process.name}, at offset ${this.offset}, received a response saying that records it has read were truncated`
       )
     }
     return data
