@@ -6,6 +6,7 @@ import { constants } from 'node:fs'
 import { readdir, readFile, statfs } from 'node:fs/promises'
 import { connect } from 'node:net'
 import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import {
@@ -132,11 +133,24 @@ async function directDescriptors(pid: number): Promise<number> {
 
 const onLinux = process.platform === 'linux' ? test : test.skip
 
-onLinux('only followers use direct I/O, and only if Node has FFI and the file system is ext4 or XFS', async () => {
-  const node = process.env['GREGOR_NODE'] || process.execPath
+const node = process.env['GREGOR_NODE'] || process.execPath
+const [EXT4, XFS] = [0xef53, 0x58465342]
+
+async function hasFfiAndFileSystem(types: readonly number[]): Promise<boolean> {
   const hasFfi =
     execFileSync(node, ['-p', 'module.constructor.isBuiltin("node:ffi")'], { encoding: 'utf8' }) === 'true\n'
-  const expected = hasFfi && [0xef53, 0x58465342].includes((await statfs(cluster.layout.folder)).type) ? 1 : 0
+  return hasFfi && types.includes((await statfs(cluster.layout.folder)).type)
+}
+
+onLinux('sendfile sends only cached pages, and only if Node has FFI and the file system is ext4', async () => {
+  const script = fileURLToPath(new URL('../support/send-file.mjs', import.meta.url))
+  const output = execFileSync(node, [script, join(cluster.layout.folder, 'sent')], { encoding: 'utf8' })
+  const received = (await hasFfiAndFileSystem([EXT4])) ? '567890123456' : ''
+  expect(JSON.parse(output)).toEqual({ cached: received.length, evicted: 0, closed: 0, received })
+})
+
+onLinux('only followers use direct I/O, and only if Node has FFI and the file system is ext4 or XFS', async () => {
+  const expected = (await hasFfiAndFileSystem([EXT4, XFS])) ? 1 : 0
   await produceRounds(1)
   const counts = await Promise.all([1, 2, 3].map((id) => directDescriptors(cluster.process(id).pid)))
   expect(counts).toEqual([0, expected, expected])

@@ -273,7 +273,9 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     const cached = this.readCached(from, { ...options, withAborted: false })
     if (cached !== undefined && options.withAborted !== true) return cached
     try {
-      const read = cached ?? (await readFiles(this.#state, this.#services, from, options))
+      // Compaction could replace the file before a slice has been sent.
+      const allowed = this.mayHaveGaps ? { ...options, allowsSlice: false } : options
+      const read = cached ?? (await readFiles(this.#state, this.#services, from, allowed))
       if (options.withAborted !== true) return read
       return { ...read, aborted: await abortedBetween(this.#state, this.#services, from, read.nextOffset) }
     } finally {

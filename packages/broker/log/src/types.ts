@@ -74,6 +74,10 @@ export interface ReadOptions {
   readonly batchBytesMax?: number
   readonly checkCrc?: boolean
   readonly withAborted?: boolean
+  /** A cached read may end after this many bytes if reading more would require a copy. */
+  readonly enoughBytes?: number
+  /** If true, the returned records may be a placeholder for a `FileSlice`. */
+  readonly allowsSlice?: boolean
 }
 
 export interface LeaderAppendOptions {

@@ -27,6 +27,12 @@ export interface ReplicationLimits {
    * distant follower gets a higher limit; see `pushSpacingMs`.
    */
   readonly pushesAheadMax: number
+  /**
+   * Pushes of this size gain little from growing further. Up to `largePushesAheadMax` of them may be in flight, so that
+   * the next push is transferred while the follower flushes the previous one.
+   */
+  readonly largePushBytes: number
+  readonly largePushesAheadMax: number
   /** The interval between pushes to a distant follower. Each interval in a round trip allows one extra push. */
   readonly pushSpacingMs: number
   /**
@@ -62,6 +68,8 @@ export interface ReplicationLimits {
 export const defaultReplicationLimits: ReplicationLimits = {
   streamsWindowBytes: 33_554_432,
   pushesAheadMax: 1,
+  largePushBytes: 131_072,
+  largePushesAheadMax: 8,
   pushSpacingMs: 5,
   messageBytesMax: 1_048_576,
   wholePushBytesMax: defaultPeerLimits.messageBytesMax - 1024,

@@ -94,6 +94,8 @@ export interface FetchRequest {
   readonly waitsForTier?: boolean | undefined
   /** Set by readers that decode records. A damaged batch then fails the log, so that another replica takes over. */
   readonly checkCrc?: boolean | undefined
+  /** If true, the returned records may be placeholders for a `FileSlice`. Cannot be combined with `checkCrc`. */
+  readonly allowsSlices?: boolean | undefined
   /** If undefined, memory for `maxBytes` is assumed to be available. */
   readonly room?: FetchMemory | undefined
 }

@@ -35,6 +35,26 @@ describe('pushes', () => {
     expect(cluster.log(2).flushedOffset).toBe(5)
   })
 
+  test.each([
+    { batchBytes: 16_000, inFlight: 1 },
+    { batchBytes: 256_000, inFlight: defaultReplicationLimits.largePushesAheadMax }
+  ])(
+    'of $batchBytes bytes are limited to $inFlight in flight while the follower flushes',
+    async ({ batchBytes, inFlight }) => {
+      const cluster = await SimCluster.start({ replicas: [1, 2] })
+      cluster.stickDisk(2)
+      for (let index = 0; index < 12; index++) {
+        cluster.append(1, ['v'.repeat(batchBytes)])
+        await cluster.settle()
+      }
+      expect(cluster.log(2).logEndOffset).toBe(inFlight)
+      expect(cluster.log(1).highWatermark).toBe(0)
+      cluster.freeDisk(2)
+      await cluster.settle()
+      expect(cluster.log(2).flushedOffset).toBe(12)
+    }
+  )
+
   test('replica.fetch.response.max.bytes: pushes stop when the window is full, and resume as the follower acknowledges', async () => {
     const config = { 'replica.fetch.response.max.bytes': 10_000, 'replica.fetch.max.bytes': 2000, pushesAheadMax: 100 }
     const cluster = await SimCluster.start({ replicas: [1, 2], config })

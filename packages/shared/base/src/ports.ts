@@ -49,8 +49,18 @@ export interface FileHandle {
   sync(): Promise<void>
   truncate(size: number): Promise<void>
   size(): Promise<number>
+  /** Whether `sendTo` could send the entire range now. Files that can never be sent directly may omit both methods. */
+  isSendable?(position: number, length: number): Promise<boolean>
+  /**
+   * Sends the start of a range without copying it. Resolves with the number of bytes sent. That number is 0 if the call
+   * would have to wait for the socket or the disk, or if it fails.
+   */
+  sendTo?(socket: SocketDescriptor, position: number, length: number): Promise<number>
   close(): Promise<void>
 }
+
+/** Returns the descriptor of a non-blocking socket, or undefined once the socket has been closed. */
+export type SocketDescriptor = () => number | undefined
 
 /**
  * 'read' opens a file read-only, and the other modes open it for reading and writing. 'create' also creates a missing

@@ -171,6 +171,7 @@ function read(call: Call): Promise<FetchResponseInput | undefined> {
         readCommitted: isReadCommitted(request),
         followerReads: followerReads(call),
         entries: plan.entries,
+        allowsSlices: context.connection.sendsSlices,
         room
       },
       (outcomes) => {

@@ -12,6 +12,7 @@ import { kindOf, type LogLimiter } from '../network/log-limiter.ts'
 import type { ListenerInstruments, ListenerLoad } from '../network/listener-metrics.ts'
 import type { ClientConnection } from '../requests/request-context.ts'
 import { RequestPipeline } from '../requests/request-pipeline.ts'
+import { sendSlicesFromFiles } from './send-slices.ts'
 
 // Captured at load time, so that a test's fake timers do not stall brokers in the same process.
 const nextTick = process.nextTick.bind(process)
@@ -147,6 +148,7 @@ export class ClientSocket {
     const { socket } = this
     socket.setNoDelay(true)
     socket.setKeepAlive(true)
+    if (this.connection.sendsSlices === true) sendSlicesFromFiles(socket, this.logFailedSlice)
     socket.on('data', this.onData)
     socket.on('drain', this.pump)
     socket.on('end', () => this.pipeline.abort())
@@ -281,6 +283,11 @@ export class ClientSocket {
     this.pipeline.abort()
     this.socket.resume()
     this.socket.destroySoon()
+  }
+
+  private readonly logFailedSlice = (error: Error): void => {
+    const { id, listener } = this.connection
+    this.options.log.warn('slice', { connection: id, listener }, `Closed a connection: ${error.message}`)
   }
 
   private logRefusal(why: string): void {

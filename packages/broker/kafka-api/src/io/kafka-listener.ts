@@ -213,7 +213,8 @@ export class KafkaListener implements ClientListener {
       listener: this.name,
       remoteAddress,
       remotePort: socket.remotePort ?? 0,
-      principal
+      principal,
+      sendsSlices: this.tls === undefined
     }
     this.sockets.add(
       new ClientSocket({

@@ -13,6 +13,8 @@ export interface ClientConnection {
   readonly principal: string
   /** Undefined if the listener does not use SASL. */
   readonly sasl?: SaslSession | undefined
+  /** True if responses may contain placeholders for a `FileSlice`. */
+  readonly sendsSlices?: boolean
 }
 
 /** A placeholder client connection for requests that come from a broker. */

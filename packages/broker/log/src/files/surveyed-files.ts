@@ -1,5 +1,6 @@
 import { basename, dirname } from 'node:path'
 import type { FileHandle, FileSystem, OpenMode } from '@gregor/base'
+import { sendingThrough } from './wrap-files.ts'
 import { Coalesced } from '../concurrency.ts'
 
 export interface SurveyedFile {
@@ -132,11 +133,12 @@ export class SurveyedFiles {
         target.set(part)
         return part.length
       },
-      write: async (chunks, position) => (await change()).write(chunks, position),
+      write: async (chunks, position, hint) => (await change()).write(chunks, position, hint),
       truncate: async (size) => (await change()).truncate(size),
       // The previous process may have left the data only in the page cache.
       sync: async () => (await open()).sync(),
       size: async () => this.#find(path)?.size ?? (await open()).size(),
+      ...sendingThrough(open),
       close: async () => (await opened)?.close()
     }
   }

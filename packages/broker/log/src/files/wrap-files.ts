@@ -45,7 +45,19 @@ export function wrapFile(file: FileHandle, path: string, wrapper: OperationWrapp
     sync: () => wrapper({ kind: 'sync', path }, () => file.sync()),
     truncate: (size) => wrapper({ kind: 'truncate', path }, () => file.truncate(size)),
     size: () => wrapper({ kind: 'look', path }, () => file.size()),
+    // Neither call waits for the disk or reports its errors.
+    ...sendingThrough(() => file),
     close: () => wrapper({ kind: 'close', path }, () => file.close())
+  }
+}
+
+/** Forwards the optional methods for sending without a copy. */
+export function sendingThrough(
+  inner: () => FileHandle | Promise<FileHandle>
+): Pick<FileHandle, 'isSendable' | 'sendTo'> {
+  return {
+    isSendable: async (position, length) => (await inner()).isSendable?.(position, length) ?? false,
+    sendTo: async (socket, position, length) => (await inner()).sendTo?.(socket, position, length) ?? 0
   }
 }
 

@@ -35,12 +35,27 @@ export function canLocate(index: IndexFile, offset: Offset, baseOffset: Offset):
   return index.loaded !== undefined || floorEntry(index.pending, offset, baseOffset) !== undefined
 }
 
-function floorEntry(entries: IndexEntries | undefined, offset: Offset, baseOffset: Offset): OffsetEntry | undefined {
+function floorEntry(
+  entries: IndexEntries | undefined,
+  offset: Offset,
+  baseOffset: Offset,
+  positionMax = Infinity
+): OffsetEntry | undefined {
   if (entries === undefined) return undefined
-  const count = entries.countUntil((buffer, at) => baseOffset + buffer.readInt32BE(at) > offset)
+  const count = entries.countUntil(
+    (buffer, at) => baseOffset + buffer.readInt32BE(at) > offset || buffer.readInt32BE(at + 4) > positionMax
+  )
   const entry = count === 0 ? undefined : entries.at(count - 1)
   if (entry === undefined) return undefined
   return readOffsetEntry(entry.buffer, entry.at, baseOffset)
+}
+
+/** Returns the last entry in memory that exceeds neither limit. */
+export function lastEntryWithin(index: IndexFile, limit: OffsetEntry, baseOffset: Offset): OffsetEntry | undefined {
+  return (
+    floorEntry(index.pending, limit.lastOffset, baseOffset, limit.position) ??
+    floorEntry(index.loaded, limit.lastOffset, baseOffset, limit.position)
+  )
 }
 
 export function readOffsetEntry(buffer: Buffer, at: number, baseOffset: Offset): OffsetEntry {

@@ -7,6 +7,7 @@ import { ignoreMissing } from '../errors.ts'
 import { syncAfterWrites } from '../files/wrap-files.ts'
 import { DirectWriter } from './direct-writer.ts'
 import { diskSpace } from './disk-space.ts'
+import { FileSender } from './file-sender.ts'
 import { copyOnWrite } from './own-copy.ts'
 
 /** Maximum number of buffers per writev call (IOV_MAX on Linux and macOS). */
@@ -125,6 +126,7 @@ function isShared(descriptor: number): Promise<boolean> {
 
 function nodeFileHandle(descriptor: number): FileHandle {
   let direct: DirectWriter | undefined
+  const sender = new FileSender(descriptor)
   const write = async (chunks: readonly Uint8Array[], position: number): Promise<void> => {
     let at = position
     let rest = dropWritten(chunks, 0)
@@ -153,7 +155,10 @@ function nodeFileHandle(descriptor: number): FileHandle {
 
     sync: () => settled((done) => fs.fdatasync(descriptor, done)),
     truncate: (size) => settled((done) => fs.ftruncate(descriptor, size, done)),
+    isSendable: (position, length) => sender.isSendable(position, length),
+    sendTo: (socket, position, length) => sender.sendTo(socket, position, length),
     async close() {
+      sender.close()
       try {
         await direct?.close()
       } finally {

@@ -1,6 +1,7 @@
 import * as fs from 'node:fs/promises'
 import { dirname } from 'node:path'
 import type { FileHandle } from '@gregor/base'
+import { sendingThrough } from '../files/wrap-files.ts'
 
 /**
  * Replaces a hard-linked file with a private copy, truncated to `sizeBytes` if given. The file may be shared with a
@@ -50,6 +51,7 @@ export function copyOnWrite(shared: FileHandle, path: string, open: () => Promis
     read: (target, position) => current.read(target, position),
     size: () => current.size(),
     sync: () => current.sync(),
+    ...sendingThrough(() => current),
     write: async (chunks, position, hint) => (await own()).write(chunks, position, hint),
     truncate: async (size) => (await own()).truncate(size),
     async close() {

@@ -1,4 +1,4 @@
-import { bufferPool, type FileHandle, type Lease, Offset } from '@gregor/base'
+import { bufferPool, type FileHandle, type Lease, Offset, placeholderFor } from '@gregor/base'
 import {
   BATCH_HEADER_BYTES,
   batchBytesOf,
@@ -12,6 +12,7 @@ import { CorruptLogError } from '../errors.ts'
 import { segmentIndexOf, type LogServices, type LogState } from '../log-state.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { LogRead, ReadOptions } from '../types.ts'
+import { findSlice } from './find-slice.ts'
 import { positionOf } from './locate-batch.ts'
 
 const NOTHING = Buffer.alloc(0)
@@ -29,6 +30,12 @@ export async function readFiles(
   for (const segment of state.segments.slice(segmentIndexOf(state, from))) {
     const position = await positionOf(state, services, segment, from)
     if (position === undefined) continue
+    const found =
+      options.allowsSlice === true ? await findSlice(state, services, { segment, position }, options) : undefined
+    if (found !== undefined) {
+      moveReader(state, { from, nextOffset: found.nextOffset }, { segment, position: position + found.slice.length })
+      return { records: placeholderFor(found.slice), nextOffset: found.nextOffset }
+    }
     const { path, writtenBytes } = segment
     const read = await services.files.use(path, 'write', (file) => readComplete(file, position, writtenBytes, options))
     if (typeof read === 'number') return { records: NOTHING, nextOffset: from, neededBytes: read }
@@ -102,17 +109,17 @@ function finishRead(
   const nextOffset = Offset(lastOffsetOf(records, last) + 1)
   if (nextOffset <= from)
     throw new CorruptLogError(`${segment.path} has offset ${nextOffset - 1} at position ${position + last}`)
-  rememberPosition(state, nextOffset, { segment, position: position + records.length })
-  state.readAhead.delete(from)
+  moveReader(state, { from, nextOffset }, { segment, position: position + records.length })
   return nextOffset
 }
 
-function rememberPosition(
+function moveReader(
   state: LogState,
-  offset: Offset,
+  { from, nextOffset }: { readonly from: Offset; readonly nextOffset: Offset },
   place: { readonly segment: Segment; readonly position: number }
 ): void {
-  state.readAhead.delete(offset)
-  state.readAhead.set(offset, place)
+  state.readAhead.delete(from)
+  state.readAhead.delete(nextOffset)
+  state.readAhead.set(nextOffset, place)
   if (state.readAhead.size > READ_AHEAD_MAX) state.readAhead.delete(state.readAhead.keys().next().value!)
 }

@@ -66,7 +66,7 @@ export class TailCache {
   }
 
   /** Reads complete batches from `from`, which must be below the log end. Returns undefined on a cache miss. */
-  read(from: Offset, { maxBytes, upTo, minOneBatch }: ReadOptions): LogRead | undefined {
+  read(from: Offset, { maxBytes, upTo, minOneBatch, enoughBytes = Infinity }: ReadOptions): LogRead | undefined {
     let index = this.#slabIndexOf(from)
     if (index < 0) return undefined
     // The offset may fall into a gap between two slabs if a follower has replicated a compacted log.
@@ -83,7 +83,7 @@ export class TailCache {
       parts.push(slab.bytes.subarray(taken.start, taken.end))
       bytes += taken.end - taken.start
       nextOffset = taken.nextOffset
-      if (taken.end < slab.usedBytes) break
+      if (taken.end < slab.usedBytes || (parts.length === 1 && bytes >= enoughBytes)) break
     }
     if (parts.length === 1) return { records: parts[0]!, nextOffset, lease: first!.lease?.share() }
     if (parts.length === 0) return { records: NO_RECORDS, nextOffset, lease: undefined }

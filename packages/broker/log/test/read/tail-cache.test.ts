@@ -30,6 +30,13 @@ async function appendCommitted(log: PartitionLog, batches: number, kibibytes: nu
   }
 }
 
+test('a cached read ends at a slab boundary if it has enough bytes', async () => {
+  const log = await openLog()
+  await appendCommitted(log, 3, 200)
+  const endOf = (enoughBytes: number) => log.readCached(Offset(0), { ...optionsOf(log), enoughBytes })?.nextOffset
+  expect([endOf(128 * KIBIBYTE), endOf(256 * KIBIBYTE)]).toEqual([1, 3])
+})
+
 describe('the records of a read', () => {
   test.each([
     ['one slab', 1, 1],

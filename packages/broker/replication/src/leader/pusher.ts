@@ -132,7 +132,8 @@ export class Pusher implements SessionOwner {
     if (session.window.pushes < pushes)
       session.notePushTime(this.#isPacedByFollower(session) ? 0 : nowMs - oldestSentMs)
     if (session.window.pushes === 0) this.#inFlight.delete(session)
-    if (!session.held || session.window.pushes >= this.#pushesAheadMax(session)) return
+    if (!session.held) return
+    if (session.window.pushes >= this.#pushesAheadMax(session) && !this.#mayOverlap(session)) return
     session.held = false
     this.wake(session)
   }
@@ -200,7 +201,14 @@ export class Pusher implements SessionOwner {
     if (session.window.pushes >= this.#context.limits.pushesAheadMax && this.#holds(session)) return
     const maxBytes = this.#limiter.admit(session, this.#readBytesMax)
     if (maxBytes === 0) return
-    const read = log.readCached(session.nextOffset, { maxBytes, upTo: log.logEndOffset, minOneBatch: true })
+    // A follower that throttles accepts one push at a time, so its pushes should be as large as possible.
+    const enoughBytes = this.#isPacedByFollower(session) ? Infinity : this.#context.limits.largePushBytes
+    const read = log.readCached(session.nextOffset, {
+      maxBytes,
+      upTo: log.logEndOffset,
+      minOneBatch: true,
+      enoughBytes
+    })
     if (read === undefined) return void this.#catchUpOf(session).sessions.add(session)
     this.#limiter.sent(session, read.records.length)
     this.#pushRecords(session, read, false)
@@ -213,6 +221,7 @@ export class Pusher implements SessionOwner {
   #holds(session: PushSession): boolean {
     const { clock, scheduler, limits } = this.#context
     const { catchUp, total } = session.window.bytes
+    if (this.#mayOverlap(session)) return false
     if (catchUp > 0 && total < Math.min(CATCH_UP_BYTES_MIN, this.#readBytesMax) && !this.#isPacedByFollower(session))
       return false
     if (session.window.pushes >= this.#pushesAheadMax(session)) {
@@ -225,6 +234,14 @@ export class Pusher implements SessionOwner {
     if (!this.#spacingArmed) scheduler.after(Math.ceil(waitMs), () => this.#endSpacing())
     this.#spacingArmed = true
     return true
+  }
+
+  /** Whether the pushes in flight are large enough that the next push should not wait for their acknowledgement. */
+  #mayOverlap(session: PushSession): boolean {
+    const { largePushBytes, largePushesAheadMax } = this.#context.limits
+    const { pushes, bytes } = session.window
+    const areLarge = bytes.catchUp === 0 && bytes.total >= pushes * largePushBytes
+    return areLarge && pushes < largePushesAheadMax && !this.#isPacedByFollower(session)
   }
 
   #endSpacing(): void {

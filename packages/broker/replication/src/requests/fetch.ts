@@ -222,7 +222,8 @@ class DelayedFetch implements FetchWatcher, Expiring {
       this.#take(found, cached)
       return true
     }
-    const fromFile = { ...options, checkCrc: this.#request.checkCrc === true }
+    const { checkCrc = false, allowsSlices = false } = this.#request
+    const fromFile = { ...options, checkCrc, allowsSlice: allowsSlices && source === found.log }
     this.#readFile(entry, found, source, this.#request.room === undefined ? fromFile : { ...fromFile, batchBytesMax })
     return false
   }

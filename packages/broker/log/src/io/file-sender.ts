@@ -1,0 +1,63 @@
+import { statfs } from 'node:fs/promises'
+import type { SocketDescriptor } from '@gregor/base'
+import { type Libc, withLibc } from './libc.ts'
+
+/** From statfs(2). Other file systems may block a read of cached pages, for example XFS during a write. */
+const EXT4 = 0xef53
+/** From fcntl(2), open(2) and mmap(2). */
+const [F_SETFL, O_NOATIME, PROT_READ, MAP_SHARED] = [4, 0o1_000_000, 1, 1]
+
+/** Sends a file's cached pages with sendfile(2). The call runs on the event loop, so it must never wait for the disk. */
+export class FileSender {
+  /** Undefined once the file has been closed, because the number may then refer to another file. */
+  #descriptor: number | undefined
+  #isSupported: Promise<boolean> | undefined
+
+  constructor(descriptor: number) {
+    this.#descriptor = descriptor
+  }
+
+  async isSendable(position: number, length: number): Promise<boolean> {
+    const isSupported = await (this.#isSupported ??= this.#prepare())
+    return isSupported && this.#withFile((libc, file) => isCached(libc, { file, position, length })) === true
+  }
+
+  async sendTo(socket: SocketDescriptor, position: number, length: number): Promise<number> {
+    if (!(await this.isSendable(position, length))) return 0
+    const target = socket()
+    if (target === undefined) return 0
+    const at = BigInt64Array.of(BigInt(position))
+    const sent = this.#withFile(({ functions }, file) => functions.sendfile(target, file, at, BigInt(length)))
+    return Math.max(0, Number(sent ?? 0))
+  }
+
+  close(): void {
+    this.#descriptor = undefined
+  }
+
+  async #prepare(): Promise<boolean> {
+    const found = await statfs(`/proc/self/fd/${this.#descriptor}`).catch(() => undefined)
+    // An update of the access time could wait for the file system's journal.
+    return (
+      found?.type === EXT4 && this.#withFile(({ functions }, file) => functions.fcntl(file, F_SETFL, O_NOATIME)) === 0
+    )
+  }
+
+  #withFile<Value>(work: (libc: Libc, file: number) => Value): Value | undefined {
+    const file = this.#descriptor
+    return file === undefined ? undefined : withLibc((libc) => work(libc, file))
+  }
+}
+
+/** Whether every page of the range is in the page cache. The mapping is never accessed, so no page is loaded. */
+function isCached({ functions }: Libc, range: { file: number; position: number; length: number }): boolean {
+  const pageBytes = functions.getpagesize()
+  const start = range.position - (range.position % pageBytes)
+  const pages = Buffer.allocUnsafe(Math.ceil((range.position + range.length - start) / pageBytes))
+  const bytes = BigInt(pages.length * pageBytes)
+  const address = functions.mmap(0n, bytes, PROT_READ, MAP_SHARED, range.file, BigInt(start))
+  if (address === -1n) return false
+  const isKnown = functions.mincore(address, bytes, pages) === 0
+  functions.munmap(address, bytes)
+  return isKnown && !pages.includes(0)
+}

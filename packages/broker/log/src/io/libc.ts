@@ -1,0 +1,62 @@
+/** The part of `node:ffi` (Node 26) that is used here. */
+interface Ffi {
+  dlopen(path: null, signatures: object): { readonly functions: LibcFunctions }
+  toBuffer(pointer: bigint, length: number, copy: boolean): Buffer
+}
+
+interface LibcFunctions {
+  aligned_alloc(alignment: bigint, bytes: bigint): bigint
+  fcntl(descriptor: number, command: number, argument: number): number
+  getpagesize(): number
+  madvise(pointer: bigint, bytes: bigint, advice: number): number
+  mincore(pointer: bigint, bytes: bigint, pages: Uint8Array): number
+  mmap(...call: [hint: bigint, bytes: bigint, protection: number, flags: number, file: number, at: bigint]): bigint
+  munmap(pointer: bigint, bytes: bigint): number
+  sendfile(socket: number, file: number, position: BigInt64Array, bytes: bigint): bigint
+}
+
+const SIGNATURES: Record<keyof LibcFunctions, { arguments: string[]; return: string }> = {
+  aligned_alloc: { arguments: ['u64', 'u64'], return: 'u64' },
+  fcntl: { arguments: ['i32', 'i32', 'i32'], return: 'i32' },
+  getpagesize: { arguments: [], return: 'i32' },
+  madvise: { arguments: ['u64', 'u64', 'i32'], return: 'i32' },
+  mincore: { arguments: ['i64', 'u64', 'pointer'], return: 'i32' },
+  mmap: { arguments: ['u64', 'u64', 'i32', 'i32', 'i32', 'i64'], return: 'i64' },
+  munmap: { arguments: ['i64', 'u64'], return: 'i32' },
+  sendfile: { arguments: ['i32', 'i32', 'pointer', 'u64'], return: 'i64' }
+}
+
+export interface Libc {
+  readonly ffi: Ffi
+  readonly functions: LibcFunctions
+}
+
+/** Null if this process cannot call the C library. */
+let libc: Libc | null | undefined
+
+/** Runs `work` with the C library. Returns undefined unless the process runs on 64-bit Linux with `node:ffi`. */
+export function withLibc<Value>(work: (libc: Libc) => Value): Value | undefined {
+  try {
+    if (libc === undefined) libc = load()
+    return libc === null ? undefined : work(libc)
+  } catch {
+    // The permission model forbids FFI, or the experimental API has changed.
+    libc = null
+    return undefined
+  }
+}
+
+function load(): Libc | null {
+  if (process.platform !== 'linux' || !['x64', 'arm64'].includes(process.arch)) return null
+  // Node warns that the module is experimental. That line is not JSON, and an operator could not act on it.
+  // oxlint-disable-next-line typescript/unbound-method -- it is only stored and put back
+  const { emitWarning } = process
+  process.emitWarning = () => {}
+  try {
+    const ffi = process.getBuiltinModule('node:ffi') as Ffi | undefined
+    // The functions only stay valid while the library object is referenced.
+    return ffi === undefined ? null : Object.assign(ffi.dlopen(null, SIGNATURES), { ffi })
+  } finally {
+    process.emitWarning = emitWarning
+  }
+}

@@ -1,0 +1,50 @@
+import { type FileHandle, type FileSlice, Offset, SLICE_BYTES_MAX, SLICE_BYTES_MIN } from '@gregor/base'
+import { BATCH_HEADER_BYTES, lastOffsetOf, MAGIC_V2, magicOf, readBatchHeader } from '@gregor/protocol'
+import { lastEntryWithin } from '../index/offset-index.ts'
+import { logName, type LogServices, type LogState } from '../log-state.ts'
+import type { Segment } from '../segment/segment.ts'
+import type { ReadOptions } from '../types.ts'
+
+/** Sending a page near the end of the cached data starts the kernel's readahead, which may wait for the disk. */
+const CACHED_AHEAD_BYTES = 16 * 1024 * 1024
+
+/**
+ * Finds complete batches that can be sent straight from the page cache. The offset index tells where they end. Returns
+ * undefined if the batches have to be read as usual.
+ */
+export async function findSlice(
+  state: LogState,
+  services: LogServices,
+  { segment, position }: { readonly segment: Segment; readonly position: number },
+  { maxBytes, upTo }: ReadOptions
+): Promise<{ readonly slice: FileSlice; readonly nextOffset: Offset } | undefined> {
+  const { generation, swaps } = state
+  const { path, writtenBytes, offsetIndex, baseOffset } = segment
+  const endMax = Math.min(position + Math.min(maxBytes, SLICE_BYTES_MAX), writtenBytes - BATCH_HEADER_BYTES)
+  const end = lastEntryWithin(offsetIndex, { lastOffset: Offset(upTo - 1), position: endMax }, baseOffset)
+  if (end === undefined || end.position - position < SLICE_BYTES_MIN) return undefined
+  const length = end.position - position
+  const next = Buffer.allocUnsafe(BATCH_HEADER_BYTES)
+  const isSendable = await services.files.use(path, 'write', async (file) => {
+    if ((await file.isSendable?.(position, length)) !== true) return false
+    if (!(await file.isSendable!(Math.min(end.position + CACHED_AHEAD_BYTES, writtenBytes - 1), 1))) return false
+    return (await file.read(next, end.position)) === next.length
+  })
+  // The index may be damaged, so check that the expected batch starts at the end of the slice.
+  if (!isSendable || magicOf(next) !== MAGIC_V2 || lastOffsetOf(next, 0) !== end.lastOffset) return undefined
+
+  const checkUnchanged = (): void => {
+    if (state.generation === generation && state.swaps === swaps && state.segments.includes(segment)) return
+    throw new Error(`a segment of ${logName(state)} was removed or replaced before its records were sent`)
+  }
+  const use = async <Value>(work: (file: FileHandle) => Promise<Value>): Promise<Value> => {
+    checkUnchanged()
+    return services.files.use(segment.path, 'write', async (file) => {
+      checkUnchanged()
+      const value = await work(file)
+      checkUnchanged()
+      return value
+    })
+  }
+  return { slice: { position, length, use }, nextOffset: Offset(readBatchHeader(next, 0).baseOffset) }
+}

@@ -1,0 +1,114 @@
+import { describe, expect, test } from '@jest/globals'
+import { type FileSystem, type FileSlice, Offset, sliceOf } from '@gregor/base'
+import { defaultTopicConfig } from '@gregor/config'
+import { type LogConfig, memoryFileSystem, type PartitionLog, type ReadOptions } from '../../src/index.ts'
+import { append, flushed, openLogs, orders, readAll, smallLog } from '../support/logs.ts'
+import { seededRandom } from '../../../../../test/support/seeded-random.ts'
+
+const MEBIBYTE = 1024 * 1024
+
+interface Setup {
+  readonly batchSizes: readonly number[]
+  /** The page cache holds each file up to this position. */
+  readonly cachedBytes?: number
+  readonly config?: Partial<LogConfig>
+}
+
+async function filledLog({ batchSizes, cachedBytes = Infinity, config }: Setup): Promise<PartitionLog> {
+  const disk = memoryFileSystem()
+  const open: FileSystem['open'] = async (path, mode) => ({
+    ...(await disk.open(path, mode)),
+    isSendable: async (position, length) => position + length <= cachedBytes
+  })
+  const fileSystem = new Proxy(disk, {
+    get: (target, name: keyof FileSystem) => (name === 'open' ? open : target[name].bind(target))
+  })
+  const log = await (
+    await openLogs(fileSystem, { cacheBytesMaxPerLog: 0 })
+  ).open(orders, {
+    ...smallLog,
+    'segment.bytes': defaultTopicConfig['segment.bytes'],
+    'index.interval.bytes': defaultTopicConfig['index.interval.bytes'],
+    ...config
+  })
+  for (const [index, bytes] of batchSizes.entries()) {
+    append(log, [`${index} `.padEnd(bytes, 'abc')], { key: Buffer.from('key') })
+    await flushed(log)
+    log.setHighWatermark(log.logEndOffset)
+  }
+  return log
+}
+
+const optionsOf = (log: PartitionLog): ReadOptions => ({
+  maxBytes: MEBIBYTE,
+  upTo: log.logEndOffset,
+  minOneBatch: true,
+  allowsSlice: true
+})
+
+async function bytesOf(slice: FileSlice): Promise<Buffer> {
+  const bytes = Buffer.alloc(slice.length)
+  await slice.use((file) => file.read(bytes, slice.position))
+  return bytes
+}
+
+const firstSlice = async (log: PartitionLog): Promise<FileSlice | undefined> =>
+  sliceOf((await log.read(Offset(0), optionsOf(log))).records)
+
+const largeBatches = Array.from({ length: 20 }, () => 200_000)
+
+describe('a file slice', () => {
+  test('contains the same batches as an ordinary read, and respects both limits', async () => {
+    const random = seededRandom(3)
+    const batchSizes = Array.from({ length: 300 }, () => [100, 3000, 16_000, 250_000][random.int(4)]!)
+    const log = await filledLog({ batchSizes, config: { 'segment.bytes': 8 * MEBIBYTE } })
+    let slices = 0
+    for (let round = 0; round < 100; round++) {
+      const from = Offset(random.int(280))
+      const limits = { upTo: Offset(from + 1 + random.int(20)), maxBytes: 1 + random.int(MEBIBYTE) }
+      const read = await log.read(from, { ...optionsOf(log), ...limits })
+      const slice = sliceOf(read.records)
+      if (slice === undefined) continue
+      slices++
+      expect(slice.length).toBeLessThanOrEqual(limits.maxBytes)
+      expect(read.nextOffset).toBeLessThanOrEqual(limits.upTo)
+      const ordinary = await log.read(from, { maxBytes: MEBIBYTE, upTo: read.nextOffset, minOneBatch: true })
+      expect((await bytesOf(slice)).equals(ordinary.records)).toBe(true)
+    }
+    expect(slices).toBeGreaterThan(20)
+  })
+
+  test('is followed by the next batch, so a sequential reader gets the entire log', async () => {
+    const log = await filledLog({ batchSizes: largeBatches, config: { 'segment.bytes': 1_500_000 } })
+    const parts: Buffer[] = []
+    for (let next = Offset(0); next < log.logEndOffset;) {
+      const { records, nextOffset } = await log.read(next, optionsOf(log))
+      const slice = sliceOf(records)
+      parts.push(slice === undefined ? Buffer.from(records) : await bytesOf(slice))
+      next = nextOffset
+    }
+    expect(Buffer.concat(parts).equals(await readAll(log))).toBe(true)
+  })
+
+  test.each<[string, Partial<Setup>]>([
+    ['its pages are not cached', { cachedBytes: 500_000 }],
+    ['the pages after it are not cached', { cachedBytes: 2 * MEBIBYTE }],
+    ['the log is compacted', { config: { 'cleanup.policy': ['compact'] } }]
+  ])('is not used if %s', async (_, setup) => {
+    expect(await firstSlice(await filledLog({ batchSizes: largeBatches }))).toBeDefined()
+    expect(await firstSlice(await filledLog({ batchSizes: largeBatches, ...setup }))).toBeUndefined()
+  })
+
+  test('is not used unless the reader allows it', async () => {
+    const log = await filledLog({ batchSizes: largeBatches })
+    const { records } = await log.read(Offset(0), { ...optionsOf(log), allowsSlice: false })
+    expect(sliceOf(records)).toBeUndefined()
+  })
+
+  test('cannot be read after a truncation', async () => {
+    const log = await filledLog({ batchSizes: largeBatches })
+    const slice = await firstSlice(log)
+    await log.truncateTo(Offset(2))
+    await expect(bytesOf(slice!)).rejects.toThrow('was removed or replaced before its records were sent')
+  })
+})

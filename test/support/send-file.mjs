@@ -1,0 +1,27 @@
+// Tries to send part of a file to a loopback socket with the log's file adapter: when the file is not in the page
+// cache, when it is, and after it has been closed. Prints the results as JSON.
+import { execFileSync } from 'node:child_process'
+import { once } from 'node:events'
+import { connect, createServer } from 'node:net'
+import { nodeFileSystem } from '../../packages/broker/log/dist/index.js'
+
+const [path] = process.argv.slice(2)
+const server = createServer().listen(0, '127.0.0.1')
+await once(server, 'listening')
+const client = connect(server.address().port, '127.0.0.1')
+const [socket] = await once(server, 'connection')
+server.close()
+
+const file = await nodeFileSystem.open(path, 'create')
+await file.write([Buffer.alloc(4 << 20, '0123456789')], 0)
+await file.sync()
+// oxlint-disable-next-line no-underscore-dangle -- Node has no public API for the descriptor
+const send = () => file.sendTo(() => socket._handle.fd, 8195, 12)
+execFileSync('dd', [`if=${path}`, 'iflag=nocache', 'count=0', 'status=none'])
+const evicted = await send()
+await file.read(Buffer.alloc(1 << 20), 0)
+const cached = await send()
+await file.close()
+const closed = await send()
+socket.end()
+console.log(JSON.stringify({ cached, evicted, closed, received: Buffer.concat(await client.toArray()).toString() }))
