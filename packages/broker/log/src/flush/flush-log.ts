@@ -35,7 +35,10 @@ export async function flushLog(state: LogState, services: LogServices, options: 
     state.obsolete.shift()
   }
   while (state.closing.length > 0) {
-    const group = state.closing.slice(0, COMPLETED_TOGETHER_MAX)
+    // Recovery does not check a segment that ends at the recovery point, unless it is the last segment. Such a segment
+    // must therefore be complete before the next one is created.
+    const isSynced = state.closing[0]!.segment.nextOffset <= state.syncedOffset
+    const group = state.closing.slice(0, isSynced ? 1 : COMPLETED_TOGETHER_MAX)
     await completeSegments(state, services, group)
     state.closing.splice(0, group.length)
     options.onProgress()
