@@ -34,6 +34,8 @@ export async function findSlice(
   if (!isSendable || magicOf(next) !== MAGIC_V2 || lastOffsetOf(next, 0) !== end.lastOffset) return undefined
 
   const checkUnchanged = (): void => {
+    // This also detects a deleted log, whose path may already belong to a new topic with the same name.
+    if (state.failure !== undefined) throw state.failure
     if (state.generation === generation && state.swaps === swaps && state.segments.includes(segment)) return
     throw new Error(`a segment of ${logName(state)} was removed or replaced before its records were sent`)
   }

@@ -1,7 +1,13 @@
 import { describe, expect, test } from '@jest/globals'
-import { type FileSystem, type FileSlice, Offset, sliceOf } from '@gregor/base'
+import { type FileSystem, type FileSlice, Offset, sliceOf, TopicId } from '@gregor/base'
 import { defaultTopicConfig } from '@gregor/config'
-import { type LogConfig, memoryFileSystem, type PartitionLog, type ReadOptions } from '../../src/index.ts'
+import {
+  type LogConfig,
+  LogUnusableError,
+  memoryFileSystem,
+  type PartitionLog,
+  type ReadOptions
+} from '../../src/index.ts'
 import { append, flushed, openLogs, orders, readAll, smallLog } from '../support/logs.ts'
 import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 
@@ -14,7 +20,9 @@ interface Setup {
   readonly config?: Partial<LogConfig>
 }
 
-async function filledLog({ batchSizes, cachedBytes = Infinity, config }: Setup): Promise<PartitionLog> {
+const filledLog = async (setup: Setup): Promise<PartitionLog> => (await filledLogs(setup)).log
+
+async function filledLogs({ batchSizes, cachedBytes = Infinity, config }: Setup) {
   const disk = memoryFileSystem()
   const open: FileSystem['open'] = async (path, mode) => ({
     ...(await disk.open(path, mode)),
@@ -23,9 +31,8 @@ async function filledLog({ batchSizes, cachedBytes = Infinity, config }: Setup):
   const fileSystem = new Proxy(disk, {
     get: (target, name: keyof FileSystem) => (name === 'open' ? open : target[name].bind(target))
   })
-  const log = await (
-    await openLogs(fileSystem, { cacheBytesMaxPerLog: 0 })
-  ).open(orders, {
+  const logs = await openLogs(fileSystem, { cacheBytesMaxPerLog: 0 })
+  const log = await logs.open(orders, {
     ...smallLog,
     'segment.bytes': defaultTopicConfig['segment.bytes'],
     'index.interval.bytes': defaultTopicConfig['index.interval.bytes'],
@@ -36,7 +43,7 @@ async function filledLog({ batchSizes, cachedBytes = Infinity, config }: Setup):
     await flushed(log)
     log.setHighWatermark(log.logEndOffset)
   }
-  return log
+  return { logs, log }
 }
 
 const optionsOf = (log: PartitionLog): ReadOptions => ({
@@ -103,6 +110,16 @@ describe('a file slice', () => {
     const log = await filledLog({ batchSizes: largeBatches })
     const { records } = await log.read(Offset(0), { ...optionsOf(log), allowsSlice: false })
     expect(sliceOf(records)).toBeUndefined()
+  })
+
+  test('cannot be read after the topic was deleted and recreated', async () => {
+    const { logs, log } = await filledLogs({ batchSizes: largeBatches })
+    const slice = await firstSlice(log)
+    await logs.delete(orders.topicId, orders.partition)
+    const recreated = await logs.open({ ...orders, topicId: TopicId('AkU3OEVBNTcwNTJENDM2Qg') }, smallLog)
+    append(recreated, ['new'.repeat(300_000)])
+    await flushed(recreated)
+    await expect(bytesOf(slice!)).rejects.toThrow(LogUnusableError)
   })
 
   test('cannot be read after a truncation', async () => {
