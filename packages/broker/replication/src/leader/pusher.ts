@@ -201,8 +201,7 @@ export class Pusher implements SessionOwner {
     if (session.window.pushes >= this.#context.limits.pushesAheadMax && this.#holds(session)) return
     const maxBytes = this.#limiter.admit(session, this.#readBytesMax)
     if (maxBytes === 0) return
-    // A follower that throttles accepts one push at a time, so its pushes should be as large as possible.
-    const enoughBytes = this.#isPacedByFollower(session) ? Infinity : this.#context.limits.largePushBytes
+    const enoughBytes = this.#enoughBytes(session)
     const read = log.readCached(session.nextOffset, {
       maxBytes,
       upTo: log.logEndOffset,
@@ -242,6 +241,13 @@ export class Pusher implements SessionOwner {
     const { pushes, bytes } = session.window
     const areLarge = bytes.catchUp === 0 && bytes.total >= pushes * largePushBytes
     return areLarge && pushes < largePushesAheadMax && !this.#isPacedByFollower(session)
+  }
+
+  /** A push may end early to avoid a copy, unless the number of pushes limits the follower's throughput. */
+  #enoughBytes(session: PushSession): number {
+    const { largePushBytes, pushSpacingMs } = this.#context.limits
+    const isDistant = this.#stream.roundTripMs() >= pushSpacingMs
+    return isDistant || this.#isPacedByFollower(session) ? Infinity : largePushBytes
   }
 
   #endSpacing(): void {
