@@ -19,8 +19,8 @@ import { until } from '../support/until.ts'
 const topic = 'moving'
 const partitions = 6
 /**
- * The default of `broker.session.timeout.ms`. If a failover waited for the session to expire, writes would pause for
- * this long.
+ * The default value of `broker.session.timeout.ms`. If a failover had to wait for the session to expire, writes would
+ * pause for this long.
  */
 const SESSION_TIMEOUT_MS = 9000
 /** Retries use a fixed delay. Exponential backoff could make the client wait twice as long as the failover. */

@@ -47,7 +47,7 @@ const coordinatorTopics = { group: '__consumer_offsets', share: '__share_group_s
 
 /**
  * The points in a worker's cycle at which the test kills a broker. If `leaderOf` is set, the test kills that topic's
- * leader. Otherwise, it kills the broker that the worker is calling.
+ * leader. Otherwise, it kills the broker that the worker's request is sent to.
  */
 const kills: readonly { readonly step: QueueStep; readonly leaderOf?: string }[] = [
   { step: 'delivered' },

@@ -44,7 +44,7 @@ test('the commands in docs/operate/security.md have the documented effect', asyn
 })
 
 describe('an ACL', () => {
-  /** Asks each broker about the topic and returns the error codes. */
+  /** Requests the topic's metadata from each broker and returns the error codes. */
   const errorsOf = (topic: string) =>
     Promise.all(
       cluster.bootstrap.split(',').map(async (address) => {

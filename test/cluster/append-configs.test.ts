@@ -1,5 +1,5 @@
-// Tests every config that affects how a leader appends a batch. The tests set each config on a topic, change it while
-// producing, and set it as a broker default. The expected results match Apache Kafka's.
+// Tests every config that affects how a leader appends a batch. The tests set each config on a topic, change it while a
+// client is producing, and set it as a broker default. The expected results match Apache Kafka's.
 import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals'
@@ -261,8 +261,8 @@ describe('timestamps', () => {
   const hourMs = 3_600_000
 
   /**
-   * Checks that the broker rejects a record whose timestamp is `distanceMs` from now. The error must identify the
-   * record, wherever it is in the batch.
+   * Checks that the broker rejects a record whose timestamp is `distanceMs` away from the current time. The error must
+   * identify the record, regardless of its position in the batch.
    */
   const checkBound = async (key: string, distanceMs: number): Promise<void> => {
     for (const more of [{}, { 'cleanup.policy': 'compact' }, { 'compression.type': 'gzip' }]) {

@@ -1,5 +1,5 @@
 // Sends invalid requests to the group and transaction coordinators of a real broker. Each request must fail with the
-// protocol's error code and change nothing. Apache Kafka 4.3.1 returns the same responses.
+// protocol's error code and must not change anything. Apache Kafka 4.3.1 returns the same responses.
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { buildRecordBatch, ErrorCode } from '@gregor/protocol'
@@ -354,7 +354,7 @@ const ofTransactions: Wrongs = {
   'an empty transactional id': [async () => (await initialize('')).errorCode, 'INVALID_REQUEST']
 }
 
-/** Requests from a producer that is not yet aware of the abort and the epoch bump. */
+/** Requests from a producer that does not yet know about the abort and the epoch bump. */
 const ofLateProducers: Wrongs = {
   'the commit': [() => end(late), 'PRODUCER_FENCED'],
   'the commit with an epoch bump': [() => end(late, 5), 'INVALID_TXN_STATE'],

@@ -110,8 +110,8 @@ describe.each(['socket', 'in-broker'])('the client over the %s transport', (tran
       return producer
     }
     /**
-     * Reads to the current end of the topic. If `isSettled` is true, first waits for the markers of all finished
-     * transactions.
+     * Reads to the current end of the topic. If `isSettled` is true, it waits for the markers of all finished
+     * transactions before reading.
      */
     const read = async ({ readCommitted = true, isSettled = true } = {}) => {
       const ends = await retry(context, async () => {

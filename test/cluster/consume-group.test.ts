@@ -1,5 +1,5 @@
-// Runs `gregor consume --group` as child processes against three brokers. Checks which member reads which records as
-// members join, leave, crash or are removed. Also covers a failure of the group coordinator.
+// Runs several `gregor consume --group` processes against three brokers. The tests check which member reads which
+// records as members join, leave, crash or are removed. They also cover a failure of the group coordinator.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
@@ -53,7 +53,7 @@ interface Consumer {
   stop(): Promise<number | null>
 }
 
-/** Starts a consumer that follows the topic as a member of the group. */
+/** Starts a consumer that joins the group and keeps reading the topic. */
 function follow(topic: string, group: string): Consumer {
   const args = ['consume', topic, '-g', group, '--follow', '--from', 'beginning', '--format', '%p@%o %v']
   const child = spawn(bin, args, { env: { ...process.env, ...environment }, stdio: ['ignore', 'pipe', 'pipe'] })
@@ -88,7 +88,10 @@ function linesOf(stream: NodeJS.ReadableStream): string[] {
   return lines
 }
 
-/** Waits for a notice on stderr. Because stderr is a separate pipe, the notice can arrive after later records. */
+/**
+ * Waits for a notice on stderr. Because stderr is a separate pipe, the notice may arrive after records that were
+ * printed later.
+ */
 const remarked = (consumer: Consumer, remark: RegExp): Promise<boolean> =>
   until(`it says ${remark}`, () => consumer.remarks.some((line) => remark.test(line)))
 
@@ -103,7 +106,7 @@ async function describeGroup(group: string): Promise<Group> {
   return (JSON.parse(stdout) as { groups: Group[] }).groups[0]!
 }
 
-/** Waits until the group's members own the given numbers of partitions. */
+/** Waits until the members of the group have been assigned the given partition counts. */
 async function shares(group: string, ...sizes: readonly number[]): Promise<void> {
   const text = (numbers: readonly number[]): string => numbers.toSorted((a, b) => a - b).join()
   const wanted = text(sizes)
@@ -144,7 +147,7 @@ test('members read each record once, even across a rebalance and a restart', asy
   await remarked(first, /^group sharing: now reading shared-\d, shared-\d$/)
 
   expect(await first.stop()).toBe(0)
-  // The member left the group explicitly. Its session has not had time to expire.
+  // The member must have left the group explicitly, because its session cannot have expired yet.
   expect((await describeGroup('sharing')).members).toHaveLength(1)
   await produce('shared', 400, 500)
   await until('the second has read the rest', () => first.lines.length + second.lines.length === 500)
@@ -178,8 +181,8 @@ test('a killed member is replaced after its session times out, and a removed mem
     heir,
     /^this member was removed from group fragile-readers: .*; rejoining, so records since its last commit may be delivered again$/
   )
-  // The removed member may have kept fetching for a while, so some records may be read twice. Committed records must
-  // not be read twice.
+  // The removed member may have kept fetching for a while, so some records may be read twice. Records below the
+  // committed offsets must not be read twice.
   const distinct = (): string[] => [...new Set(values(heir.lines))].toSorted()
   await until('it has read the rest', () => distinct().length === 100)
   expect(distinct()).toEqual(expected(100))

@@ -1,5 +1,5 @@
-// A failed startup must not change the log directories, whatever the cause. The tests compare the directories byte for
-// byte.
+// A failed startup must not change the log directories, no matter why it fails. The tests compare the directories byte
+// for byte.
 import { cp, mkdir, mkdtemp, readdir, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises'
 import { spawnSync } from 'node:child_process'
 import { createServer } from 'node:net'
@@ -16,7 +16,7 @@ import { repository } from '../support/sources.ts'
 type Settings = Readonly<Record<string, string>>
 
 const gregor = join(repository, 'node_modules/.bin/gregor')
-/** This prefix runs a command as if in a separate container that mounts the same directories. */
+/** This prefix runs a command as if it were in a separate container that mounts the same directories. */
 const inContainer = ['unshare', '--pid', '--mount', '--fork', '--kill-child', '--mount-proc']
 /** Like `inContainer`, but mounts one directory as read-only. */
 const readOnly = (directory: string): string[] => {
@@ -103,7 +103,7 @@ describe('while a broker is running', () => {
 describe('on the directories of a killed broker', () => {
   beforeAll(() => broker.kill())
 
-  /** A cause of startup failure, given either as settings or as a change to the directories. */
+  /** A change to the settings or the directories that makes startup fail. */
   interface Trouble {
     readonly says: RegExp
     readonly settings?: (at: string) => Settings

@@ -1,4 +1,4 @@
-// Makes common setup mistakes with real processes, and checks that the log explains each mistake in one sentence.
+// Starts real processes with common setup mistakes, and checks that the log explains each mistake in one sentence.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
@@ -33,7 +33,7 @@ afterEach(async () => {
   await rm(directory, { recursive: true, force: true })
 })
 
-/** Starts a node that is expected to fail, checks that it prints no stack trace, and returns its last log message. */
+/** Starts a node that is expected to fail, and returns its last log message. The node must not print a stack trace. */
 async function startFailure(settings: Readonly<Record<string, string>>): Promise<string> {
   const file = await writeProperties(directory, settings)
   const { code, stdout } = await run(bin, ['server', file], { timeoutMs: 30_000 })

@@ -42,7 +42,10 @@ const comparable = (findings: readonly HealthFinding[]) =>
 
 const findingsOf = ({ checks }: { readonly checks: readonly Check[] }) => checks.flatMap(({ findings }) => findings)
 
-/** Waits until doctor and the console both report exactly the given problems. Returns doctor's checks. */
+/**
+ * Waits until `gregor doctor` and the console both report exactly the given problems. Returns the checks from `gregor
+ * doctor`.
+ */
 async function expectAgreement(problems: readonly string[]): Promise<readonly Check[]> {
   let lastError: unknown
   const compare = async () => {

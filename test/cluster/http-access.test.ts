@@ -1,5 +1,5 @@
-// Tests HTTP access in a cluster with authentication, ACLs and quotas. Requests go to broker 1, but the records are on
-// broker 2.
+// Tests HTTP access in a cluster with authentication, ACLs and quotas. The tests send their requests to broker 1, but
+// the records are on broker 2.
 import { readFileSync } from 'node:fs'
 import { text as readText } from 'node:stream/consumers'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'

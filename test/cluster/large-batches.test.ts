@@ -64,7 +64,7 @@ interface Batch {
   readonly records: Buffer
 }
 
-/** Sends a batch, and retries until the leader accepts it. Returns the batch's offset, or -1 if acks=0. */
+/** Sends a batch and retries until the leader accepts it. Returns the batch's offset, or -1 if acks=0. */
 async function produce({ topic, partition, records }: Batch, acks: -1 | 0 | 1): Promise<number> {
   let offset = -1
   await until('a batch is taken', async () => {

@@ -1,4 +1,5 @@
-// After its first start, a migrated node checks that the cluster serves all the data from Kafka's files.
+// Tests the check that a migrated node runs after its first start. The cluster must serve all the data that was in
+// Kafka's files.
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -83,7 +84,7 @@ test(
       /check passed.* 3 topics, 101 log ends, 400 groups, (\d+) members?, 300 offsets, 200 transactional ids, 20 open transactions, 0 share partitions, 1 ACL from Kafka's files on this node\.(?: Another (\d+) changed)?/
     expect(log).toMatch(passed)
     const { code, stdout } = await migrate()
-    // A member's session may expire before or after the check looks at that member.
+    // A member's session may expire either before or after that member is checked.
     const [, served, changed = 0] = passed.exec(stdout)!
     expect([code, Number(served) + Number(changed)]).toEqual([0, modern.length])
   },
@@ -93,13 +94,15 @@ test(
 test(
   'fails and lists the groups, members, transactions, ACLs and logs that the cluster does not serve',
   async () => {
-    // Drop an ACL. Also give the internal topics 51 partitions, so that keys are looked up in the wrong partition.
+    // Drop an ACL. Also give the internal topics 51 partitions, so that the broker looks up keys in the wrong
+    // partition.
     await changeMetadata((record) => {
       if (record.type === 'acl') return []
       const isLast = record.type === 'partition' && record.partition === 49
       return isLast ? [record, { ...record, partition: PartitionIndex(50) }] : [record]
     })
-    // Corrupt one member's record. Also edit the inventory so that one log appears to have been longer in Kafka.
+    // Corrupt one member's record. Also edit the inventory so that one log appears to have had more records under
+    // Kafka.
     const skipped = modern.find((group) => !isMisplaced(group))!
     const segment = internal.segmentOf(built(), { topic: internal.OFFSETS, owner: skipped })
     const bytes = await readFile(segment)

@@ -1,6 +1,6 @@
-// Migrates a controller, a combined node and a broker from a dynamic Apache Kafka quorum. The test generates Kafka's
-// directories itself, whereas test/interop uses a real Kafka cluster. Each test builds on the state that the previous
-// test leaves.
+// Migrates a controller, a combined node and a broker from a dynamic Apache Kafka quorum. This test generates Kafka's
+// directories itself. The tests in test/interop use a real Kafka cluster instead. Each test builds on the state that
+// the previous test leaves.
 import { mkdir, mkdtemp, rm, stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

@@ -1,5 +1,5 @@
-// Tests that brokers on the second release and brokers on the current version agree on the coordinator of every group
-// and transaction.
+// Tests that all brokers agree on the coordinator of every group and transaction, whether they run the second release
+// or the current version.
 import { UpdateFeaturesApi } from '@gregor/protocol/messages/update-features'
 import { afterEach, expect, test } from '@jest/globals'
 import { activeController, killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
@@ -25,7 +25,7 @@ afterEach(async () => {
 }, 240_000)
 
 /**
- * Commits offsets for 100 groups and runs transactions for 12 producers. Before each step, checks that the result of
+ * Commits offsets for 100 groups and runs transactions for 12 producers. Before each step, it checks that the result of
  * the previous step was persisted.
  */
 class CoordinatorLoad {
@@ -98,7 +98,7 @@ async function start(later: readonly number[] = []): Promise<CoordinatorClient> 
   return client
 }
 
-/** Restarts a broker, and waits until it is safe to restart the next broker. */
+/** Restarts a broker and waits until it is safe to restart the next one. */
 async function replace(id: number, command: string | undefined): Promise<void> {
   cluster.process(id).signal('SIGTERM')
   await cluster.process(id).ended
@@ -131,7 +131,7 @@ mixing(
     const controller = await activeController(cluster.layout)
     const [first, second] = [1, 2, 3].filter((id) => id !== controller) as [number, number]
     await replace(first, undefined)
-    // This step creates __share_group_state. The leaders of that topic include brokers of both versions.
+    // This step creates __share_group_state. Brokers of both versions lead some of its partitions.
     const shareGroups = names('workers', 20)
     for (const group of shareGroups) await client.setShareOffsets(group, { 0: 3, 1: 4 })
     await coordinatorLoad.round()

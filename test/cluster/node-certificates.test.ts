@@ -1,4 +1,4 @@
-// Enables mutual TLS between three brokers and then rotates their certificates. Clients keep writing throughout.
+// Enables mutual TLS between three brokers and then rotates their certificates. Clients keep writing during the test.
 import { copyFileSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect } from 'node:tls'

@@ -1,4 +1,4 @@
-// Runs the operator commands as child processes against three brokers, and checks their --json output and error
+// Runs the operator commands as child processes against three brokers. The tests check the --json output and the error
 // messages.
 import { spawn } from 'node:child_process'
 import { createServer } from 'node:net'
@@ -43,7 +43,7 @@ async function failure(args: readonly string[], input?: string): Promise<{ code:
   return { code, message: stderr.trimEnd() }
 }
 
-/** These tests run first, because later topics have a replica on every broker. */
+/** These tests must run first, because the topics that later tests create have a replica on every broker. */
 describe('draining a broker', () => {
   test("moves the broker's replicas away and assigns it no new replicas until it is undrained", async () => {
     await json(['topics', 'create', 'pairs', '-p', '3', '-r', '2'])
@@ -250,7 +250,7 @@ describe('records and groups', () => {
         failure(['groups', 'delete', 'live'])
       ])
       expect(reset.message).toContain('the group has members: stop its consumers first')
-      // The command joins the group alongside the existing members, regardless of their protocol.
+      // The command can join a group that already has members, whichever protocol they use.
       expect((await gregor(['consume', 'orders', '-g', 'live'])).code).toBe(0)
       expect(deletion.message).toContain('group live has members')
     } finally {

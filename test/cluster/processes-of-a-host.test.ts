@@ -1,4 +1,4 @@
-// Tests a single `gregor server` command that runs several brokers. Clients keep writing throughout.
+// Tests a single `gregor server` command that runs several brokers. Clients keep writing during the tests.
 import { mkdtemp, rm } from 'node:fs/promises'
 import { Agent } from 'node:http'
 import { tmpdir } from 'node:os'

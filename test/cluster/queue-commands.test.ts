@@ -46,7 +46,7 @@ sasl.jaas.config=${login} username="${user}" password="secret";`
 }, 120_000)
 
 afterAll(async () => {
-  // The workers' jobs exit once the directory is deleted.
+  // The workers' jobs exit when the directory is deleted.
   for (const worker of workers) worker.kill('SIGKILL')
   await cluster?.dispose()
   authority.remove()
@@ -207,8 +207,8 @@ test('a worker takes urgent jobs first, no matter which brokers lead the partiti
   ] as const)
     await gregor(`queue send ${topic} ${`${topic} `.repeat(20)}-p ${partition}`)
   const jobs = sortedLines(await gregor('queue work urgent,normal --group ranked -n 18', 'cat; echo'))
-  // One job in ten comes from the normal topic. If the urgent partition loads slowly, the first few jobs may be normal
-  // too. Without priorities, at least six jobs would be normal.
+  // One job in ten comes from the normal topic. If the urgent partition is slow to load, the first few jobs may come
+  // from the normal topic too. Without priorities, at least six jobs would come from it.
   expect(jobs.filter((job) => job === 'normal').length).toBeLessThan(6)
   expect(jobs).toContain('normal')
 })

@@ -44,7 +44,7 @@ function start(args: readonly string[]): ChildProcess {
 }
 
 describe('ordering by key', () => {
-  /** Each job records when it starts and finishes. The first run of the job `open` blocks until `finish` is called. */
+  /** Each job logs its start and its end. The first run of the job `open` blocks until `finish` is called. */
   async function account(name: string) {
     await gregor(`queue setup ${name} --order key`)
     await gregor(`queue send ${name} --key k open close`)

@@ -41,7 +41,7 @@ async function restartAsThisVersion(): Promise<void> {
   await cluster!.ready(60_000)
 }
 
-/** Returns the producers, each with an open transaction. */
+/** Returns the producers. Each of them has an open transaction. */
 async function useCoordinators(client: CoordinatorClient): Promise<Producer[]> {
   for (const [index, group] of groups.entries()) await client.commit(group, { 0: index, 1: 2 * index })
   const producers: Producer[] = []

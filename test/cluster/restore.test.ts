@@ -1,4 +1,4 @@
-// Tests what docs/operate/backup.md says about losing a disk and about backing up stopped brokers.
+// Tests the claims in docs/operate/backup.md about disk loss and about backups of stopped brokers.
 import { cp, readFile, readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, expect, test } from '@jest/globals'
@@ -39,7 +39,7 @@ async function stop(running: TestCluster, id: number): Promise<void> {
   await running.process(id).ended
 }
 
-/** Waits for a healthy cluster, as an operator would before the next step. */
+/** Waits until the cluster is healthy, as an operator would do before taking the next step. */
 const wholeAgain = ({ bootstrap }: TestCluster) =>
   until('the doctor is content', async () => (await run(bin, ['doctor', '--bootstrap', bootstrap])).code === 0, 60_000)
 

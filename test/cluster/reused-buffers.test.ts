@@ -1,5 +1,5 @@
-// Brokers reuse record buffers. In tests, they overwrite each buffer when it is released. If a buffer were released
-// while a slow consumer or follower still needed it, the records would therefore arrive corrupted.
+// Brokers reuse record buffers. In tests, they overwrite each buffer when it is released. Records would therefore
+// arrive corrupted if a buffer were released while a slow consumer or follower still needed it.
 import { once } from 'node:events'
 import { execFileSync } from 'node:child_process'
 import { constants } from 'node:fs'
@@ -74,7 +74,10 @@ async function produceRounds(rounds: number): Promise<void> {
   }
 }
 
-/** Sends more fetches than the sockets can buffer. Returns a function that starts reading the responses. */
+/**
+ * Sends so many fetches that the sockets cannot buffer the responses. Returns a function that starts reading the
+ * responses.
+ */
 async function fetchWithoutReading(fetchOffset: number, count: number): Promise<() => Promise<Buffer[]>> {
   const socket = connect(cluster.layout.brokers[0]!.kafkaPort, '127.0.0.1').pause()
   await once(socket, 'connect')

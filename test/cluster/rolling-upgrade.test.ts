@@ -1,5 +1,5 @@
-// Brokers that run the first release and brokers that run the current version must work together during an upgrade and
-// a rollback.
+// Brokers on the first release must work with brokers on the current version, both during an upgrade and during a
+// rollback.
 import { gregorVersion, shareVersion } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { AlterShareGroupOffsetsApi } from '@gregor/protocol/messages/alter-share-group-offsets'
@@ -79,8 +79,8 @@ upgrading(
     })
     load = startLoad(kafka, cluster.layout, topic)
 
-    // The first two brokers registered with an old controller, which did not record their supported features. The
-    // features are recorded when the next controller takes over.
+    // The first two brokers registered with an old controller, which did not store their supported features. The next
+    // controller stores them when it takes over.
     for (const id of await inOrder()) {
       await restart(id, undefined)
       await inSync()

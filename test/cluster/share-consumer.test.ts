@@ -106,15 +106,15 @@ test('a late acknowledgement of one delivery does not affect the next delivery',
 })
 
 test('an expired lock does not cause other records in the same acknowledgement to fail', async () => {
-  // With this slow clock, the client never sees a lock expire. Only the leader can detect the expiry.
+  // This clock is so slow that the client never sees a lock expire. Only the leader can detect the expiry.
   const clock = { ...session.clock, monotonicMs: () => performance.now() / 1000 }
   const consumer = await queue('mixed', { jobs: 3, lockMs: 1000, clock })
   const expired = await take(consumer, 1)
   const set = { 'share.record.lock.duration.ms': '60000' }
   await applyConfigs(session, { kind: 'group', name: 'mixed' }, { set, unset: [] })
   const other = await join('mixed')
-  // The other member acquires all three records. It releases two of them, so that the first member can reacquire those
-  // two with the longer lock duration.
+  // The other member acquires all three records. It releases two of them so that the first member can reacquire them
+  // with the longer lock duration.
   const all = await take(other, 3)
   for (const { lock, offset } of all) if (offset > 0) await other.acknowledge(lock, 'release')
   const fresh = await take(consumer, 2)
@@ -153,7 +153,7 @@ test('is rejected until `gregor queue enable` turns on share groups', async () =
   })
   const refusal = () => join('off').then(() => undefined, String)
   expect(await until('it is refused', refusal)).toContain('gregor queue enable')
-  // A connection learns the feature levels only when it opens, so each command gets new connections.
+  // A client learns the feature levels only when it opens a connection, so each command uses new connections.
   const enable = async (dryRun: boolean) => {
     const fresh = connect()
     return enableQueues.run({ ...session, cluster: fresh }, { dryRun }).finally(() => fresh.close())

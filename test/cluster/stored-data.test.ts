@@ -1,4 +1,4 @@
-// This version must be able to open the data of every released version. To regenerate a release's archive, run
+// The current version must be able to open the data of every released version. To regenerate a release's archive, run
 // `STORE=first npm test -- cluster stored-data`. See release-state.test.ts for tests with hundreds of groups and
 // default settings.
 import { mkdir } from 'node:fs/promises'

@@ -1,5 +1,5 @@
-// Tests client certificates with the gregor command and kafkajs, including certificate rotation while both clients are
-// running.
+// Tests client certificates with the gregor command and kafkajs. The tests also rotate certificates while both clients
+// are running.
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect } from 'node:tls'

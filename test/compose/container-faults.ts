@@ -44,7 +44,7 @@ export function containerFaults(cluster: ComposeCluster, observer: Observer): re
       kind: 'pause the leader',
       async strike({ random }) {
         const id = await anyLeader(random)
-        // Docker fails immediately if it cannot freeze a process that is waiting for disk I/O, so the call is retried.
+        // Docker fails immediately if it cannot freeze a process that is waiting for disk I/O, so retry the command.
         await until('Docker pauses a container', () => succeeds(docker('pause', container(id))))
         await seconds(random, 1, 8)
         await docker('unpause', container(id))

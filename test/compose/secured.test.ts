@@ -16,8 +16,8 @@ const compose = (...args: string[]) =>
   runOk('docker-compose', ['-p', project, '-f', join(directory, 'docker-compose.yml'), ...args], { timeoutMs: 90_000 })
 
 beforeAll(async () => {
-  // The script writes the secrets into its own directory. Run a copy of the script, so that a developer's own secrets
-  // are not overwritten.
+  // The script writes the secrets into its own directory. Run a copy of the script so that the test does not overwrite
+  // a developer's secrets.
   directory = await mkdtemp(join(tmpdir(), 'gregor-secured-'))
   project = directory.slice(directory.lastIndexOf('/') + 1).toLowerCase()
   await cp(join(repository, 'docker-compose.yml'), join(directory, 'docker-compose.yml'))

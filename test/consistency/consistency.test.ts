@@ -1,4 +1,4 @@
-// Runs every kind of client against three broker processes while injecting every kind of fault. Checks that all
+// Runs every kind of client against three broker processes and injects every kind of fault. The test checks that all
 // responses are consistent.
 import { expect, test } from '@jest/globals'
 import { reportLines } from './run/report.ts'

@@ -68,7 +68,7 @@ beforeAll(async () => {
   cluster = await startTestCluster({ brokers: 2, settings })
   rootPassword = await addUser('root')
   const admin = kafkaAs('root', rootPassword).admin()
-  // Broker 1 serves the pages, so it has to query broker 2 for the topic's producers.
+  // Broker 1 serves the pages, so it has to ask broker 2 for the topic's producers.
   await admin.createTopics({ topics: [{ topic: 'orders', replicaAssignment: [{ partition: 0, replicas: [2] }] }] })
   await admin.disconnect()
   await post('/admin/v1/acls', {

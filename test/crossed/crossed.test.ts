@@ -2,7 +2,7 @@
 // own cluster, which was migrated from a real Apache Kafka cluster. Each cluster uses a real S3 server and has one
 // topic in each state.
 //
-// The brokers have default settings, so they apply retention only every five minutes. To save time, the events run
+// The brokers have default settings, so they enforce retention only every five minutes. To save time, the events run
 // concurrently.
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { gregorCommand, Site } from '../procedures/support/site.ts'

@@ -10,7 +10,7 @@ export const topics = ['tiered', 'compacted', 'transactional', 'queue', 'migrate
 export interface Subject {
   readonly site: Site
   readonly states: readonly State[]
-  /** The `gregor` commands of the brokers that run a different version. */
+  /** The `gregor` command of each broker that runs a different version. */
   readonly commands: Map<number, string>
   /** Writes to every topic. */
   readonly fill: (label: string) => Promise<void>

@@ -47,8 +47,8 @@ export abstract class State {
   }
 
   /**
-   * Tolerates the loss of records that were written after `save`. If the argument is `everything`, group state is
-   * rolled back too.
+   * Makes later checks accept the loss of records that were written after `save`. If the argument is `everything`,
+   * group state is rolled back too.
    */
   setBack(_what: 'records' | 'everything'): void {
     this.ledger.acceptLossAfter(this.#savedCount)
@@ -121,7 +121,7 @@ export class Transactional extends State {
     return writeTransactions(this.ledger, label, messages(label, 200))
   }
 
-  /** The transaction starts only now, because it could otherwise time out while the test first waits for retention. */
+  /** Do not start the transaction earlier, because it could time out while the test is waiting for retention. */
   override async settle(): Promise<void> {
     if (this.#hasOpened) return
     this.#open = await beginTransaction(this.ledger, 'open', messages('open', 200))
@@ -163,7 +163,7 @@ export class Queue extends State {
 
   async fill(label: string): Promise<void> {
     await this.ledger.write(messages(label, 200))
-    // Only the check reports skipped jobs, so that they do not make the event's other test cases fail.
+    // Skipped jobs are reported only by `check`, so that they do not cause the other test cases for this event to fail.
     await this.#work(40, 10)
   }
 
@@ -173,7 +173,7 @@ export class Queue extends State {
     expect({ skipped: this.#waiting().map(jobName), repeated: this.#repeated }).toEqual({ skipped: [], repeated: [] })
   }
 
-  /** Fetches until the leader has loaded the state of the group. */
+  /** Retries the fetch until the leader has loaded the group's state. */
   override async reconnect(): Promise<void> {
     await retry('loading the share partition', async () => {
       this.#note(await acceptJobs(this.client, this.topic, 1))
@@ -195,7 +195,7 @@ export class Queue extends State {
     return this.ledger.entries.filter((job) => !this.#delivered.has(jobName(job)))
   }
 
-  /** Accepts jobs until only `left` jobs remain, or until too many consecutive fetches are empty. */
+  /** Acknowledges jobs until only `left` of them remain, or until too many consecutive fetches are empty. */
   async #work(left: number, emptyFetchesMax: number): Promise<void> {
     for (let empty = 0; this.#waiting().length > left && empty < emptyFetchesMax;) {
       const deliveries = await acceptJobs(this.client, this.topic, this.#waiting().length - left)

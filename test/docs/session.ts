@@ -53,8 +53,8 @@ export async function openSession(): Promise<Session> {
   const open: ChildProcess[] = []
 
   /**
-   * The script runs in the session's directory and inherits the variables that earlier blocks exported. It saves its
-   * own exports, and stops at the first failing command.
+   * The script runs in the session's directory and inherits the variables that earlier blocks exported. It saves the
+   * variables that it exports. It stops at the first command that fails.
    */
   const script = (text: string) =>
     `cd ${directory}\n. ${state}\ntrap 'export -p >${state}' EXIT\nset -e\n${session.localized(text)}\n`

@@ -9,7 +9,7 @@ import { repository } from '../support/sources.ts'
 export interface Example {
   /** The URL of its web page, if it has one. */
   readonly url: string
-  /** Returns the example's output without colour codes. */
+  /** Returns the example's output without color codes. */
   readonly output: () => string
   /** Sends Ctrl-C to the whole process group, as a terminal does, and returns the exit code. */
   readonly stop: () => Promise<number | null>

@@ -1,4 +1,4 @@
-// Runs each example as its README describes, and checks its results.
+// Runs each example by following its README, and checks the results.
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { type TestCluster, startTestCluster } from '../support/cluster.ts'
 import { kafkaClient } from '../support/kafka.ts'

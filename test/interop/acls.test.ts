@@ -24,7 +24,8 @@ const expected: readonly (readonly [command: string, code: number, says: RegExp]
   [`${acls} --list --principal User:bob`, 0, /resourceType=GROUP, name=shop, patternType=LITERAL/],
   [`${acls} --remove --force --allow-principal User:alice --producer --topic orders`, 0, /^/],
   [`${acls} --list --principal User:alice`, 0, /^(?!.*operation=)/s],
-  // Once this ACL exists, only admin and the super users have cluster permissions. The tool's user is not among them.
+  // Once this ACL exists, only admin and the super users have cluster permissions. The tool connects as a different
+  // user.
   [`${acls} --add --allow-principal User:admin --operation All --cluster`, 0, /Adding ACLs for resource/],
   [
     `${acls} --list`,

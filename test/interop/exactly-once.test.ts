@@ -1,5 +1,5 @@
-// Uses the read-process-write loop of the Java clients (KIP-447) to copy a topic with exactly-once semantics. The test
-// kills brokers and copiers during the copy.
+// Uses the read-process-write loop of the Java clients (KIP-447) to copy a topic with exactly-once semantics. During
+// the copy, the test kills brokers and the copying processes.
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { killBroker, type TestCluster, startTestCluster } from '../support/cluster.ts'
 import { compileJava, startJava } from '../support/java.ts'

@@ -22,7 +22,7 @@ describeWithGo('franz-go', () => {
       const records = process.env['FRANZ_GO_RECORDS'] ?? '20000'
       const environment = { KGO_SEEDS: cluster.bootstrap, KGO_TEST_RECORDS: records, KGO_LOG_LEVEL: 'none' }
       const { stdout } = await runOk(tests, ['-test.run', `^${name}$`, '-test.v'], { environment, timeoutMs: 270_000 })
-      // franz-go skips a test if the broker does not support its requests, so require an explicit pass.
+      // franz-go skips a test if the broker does not support the test's requests, so require an explicit pass.
       expect(stdout).toContain(`--- PASS: ${name} `)
     },
     300_000

@@ -48,7 +48,7 @@ async function places(): Promise<string[]> {
   return found.sort()
 }
 
-/** Moves both single-replica partitions, and waits until the tool reports completion. */
+/** Moves both single-replica partitions and waits until the tool reports completion. */
 async function move(to: readonly (readonly [broker: number, dir: string])[], options = ''): Promise<void> {
   const partitions = to.map(([broker, dir], partition) => ({
     topic: 'orders',

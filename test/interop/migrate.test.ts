@@ -76,7 +76,10 @@ async function librdkafka(name: string): Promise<unknown> {
   return JSON.parse(stdout)
 }
 
-/** Writes a record, and then consumes with a group until that record arrives. Returns what the group read. */
+/**
+ * Writes a record and then consumes as a group member until that record arrives. Returns the records that the group
+ * read.
+ */
 async function withKafkajs(name: string): Promise<string[]> {
   const kafka = kafkaClient(bootstrap)
   const [producer, consumer] = [kafka.producer(), kafka.consumer({ groupId: 'kafkajs', maxWaitTimeInMs: 100 })]
@@ -139,7 +142,7 @@ beforeAll(async () => {
     'broker.heartbeat.interval.ms': '300',
     // Kafka exits if it cannot register in time, and three JVMs start slowly on a busy machine.
     'initial.broker.registration.timeout.ms': String(timeoutMs),
-    // Force frequent snapshots, so that the imported metadata consists of both a snapshot and a log.
+    // Force frequent snapshots so that the imported metadata consists of both a snapshot and a log.
     'metadata.log.max.record.bytes.between.snapshots': '5000',
     // When the last node stops, no quorum remains to approve a controlled shutdown.
     'controlled.shutdown.enable': String(id !== 1)

@@ -67,8 +67,8 @@ function librdkafka(group: string, topic: string, ...settings: string[]): Member
 }
 
 /**
- * The other clients use the range assignor, which kafkajs does not provide. Regardless of the version number, kafkajs
- * always encodes the version 0 format.
+ * The other clients use the range assignor, which kafkajs does not provide. kafkajs always uses the version 0 format,
+ * regardless of the version number.
  */
 const range: PartitionAssigner = ({ cluster: known }): Assigner => ({
   name: 'range',

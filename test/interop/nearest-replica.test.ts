@@ -1,5 +1,5 @@
-// Consumers with client.rack read from the replica in their rack (KIP-392). If that replica is down, they read from the
-// leader.
+// Consumers that set client.rack read from the replica in their rack (KIP-392). If that replica is down, they read from
+// the leader.
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { rackAwareSelector } from '@gregor/config'

@@ -1,5 +1,5 @@
-// Keys must map to the same partitions as in Apache Kafka. The second release's migration stored state in the wrong
-// partitions, so this version must recover that state.
+// Keys must map to the same partitions as in Apache Kafka. In the second release, the migration stored state in the
+// wrong partitions. The current version must recover that state.
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

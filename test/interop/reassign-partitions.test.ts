@@ -17,7 +17,7 @@ beforeAll(async () => {
 }, 120_000)
 afterAll(() => cluster?.dispose())
 
-/** Runs the given tools, and fails if any of them fails. */
+/** Runs the given tools. Throws if any of them fails. */
 async function tell(...commands: readonly string[]): Promise<string> {
   const { answers, said } = await runKafkaTools(cluster.bootstrap, commands)
   expect({ codes: answers.map(({ code }) => code), said }).toEqual({ codes: commands.map(() => '0'), said })

@@ -1,6 +1,6 @@
-// An unauthorized client must get the same response from Gregor as from Apache Kafka. The test checks the oldest and
-// newest common version of every API, with both existing and missing topics. The client either has no permissions or
-// lacks exactly one required permission.
+// An unauthorized client must get the same response from Gregor as from Apache Kafka. For every API, the test checks
+// the oldest and the newest version that both brokers support. It uses both existing and nonexistent topics. The client
+// either has no permissions or lacks exactly one required permission.
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { ConfigResourceType } from '@gregor/config'
 import { ApiKey } from '@gregor/protocol'
@@ -18,7 +18,7 @@ const topic = 'flights'
 const served = [...new Harness().registry].map(({ api }) => api)
 type ServedApi = (typeof served)[number]
 
-/** Yields the permission sets that are insufficient for the request. */
+/** Yields each set of permissions that is not sufficient for the request. */
 function* lackingFor(one: Case): Generator<readonly Permission[]> {
   if (one.needs.length > 0) yield []
   for (const permissions of waysOf(one)) {
@@ -93,8 +93,8 @@ function* questionsFor({ topicId }: Side, api: ServedApi): Generator<Question> {
 }
 
 /**
- * AlterConfigs cannot set logger levels. Apache Kafka reports this error to every client. Gregor reveals nothing about
- * a config unless the client is allowed to change that config.
+ * AlterConfigs cannot set logger levels. Apache Kafka returns this error to any client. Gregor reveals nothing about a
+ * config unless the client is allowed to change that config.
  */
 function asksForLoggers(api: ServedApi, { resources }: Message): boolean {
   const [resource] = (resources ?? []) as readonly Message[]

@@ -172,7 +172,7 @@ describe.each(kafkaVersions)('KafkaShareConsumer %s', (version) => {
     const queue = await newQueue(version, { partitions: 2 })
     const members = await Promise.all([1, 2, 3].map(() => queue.join(limitedTo(10))))
     await queue.send(...numbers(200).map((value) => ({ value, partition: Number(value) % 2 })))
-    // No member acknowledges anything until all three members hold records, so two members must be reading the same
+    // No member acknowledges anything until all three hold records. This proves that two members read the same
     // partition.
     const held = await Promise.all(members.map((member) => member.take()))
     const done = held.flat()
@@ -319,8 +319,8 @@ describe('an unmodified KafkaShareConsumer', () => {
     await queues.admin.createTopics({ topics: topics.map((topic) => ({ topic, replicaAssignment })) })
     const queue = await newQueue('4.4', { group: { 'share.topic.priority': 'urgent,normal' } })
     const member = await queue.join(limitedTo(1), topics)
-    // Receiving a record from each topic proves that both partitions are assigned to the member. The member does not
-    // fetch again until it has acknowledged the last record.
+    // Once the member has received a record from each topic, both partitions must be assigned to it. The member does
+    // not fetch again until it has acknowledged the last record.
     for (const topic of topics) await queues.send(topic, 'ready')
     await member.work(atLeast(2))
     await queues.send('urgent', 'kept')
@@ -395,7 +395,7 @@ test('after the leader dies, accepted records stay accepted and acquired records
   for (const member of members) {
     await member.acknowledge('ACCEPT')
     expect(await member.commitSync()).not.toEqual(['ok'])
-    // State is saved only when a lock is released, so the delivery that was in progress is not counted.
+    // The broker saves the state only when a lock is released, so it does not count the delivery that was in progress.
     expect(tries(await finish(member, atLeast(2)))).toEqual(['released#2', 'held#1'])
   }
 })

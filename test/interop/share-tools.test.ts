@@ -156,7 +156,8 @@ describe('a share group with a member', () => {
       expect(ofPartition[0]!.key).toMatchObject({ type: 0, data: { groupId: 'workers' } })
       const released = { firstOffset: 4, lastOffset: 5, deliveryState: 0, deliveryCount: 1 }
       const accepted = { firstOffset: 6, lastOffset: 9, deliveryState: 2 }
-      // This need not be the last record. The member may have prefetched the released records, whose locks then expire.
+      // This record is not necessarily the last. The member may have prefetched the released records, in which case
+      // their locks expire.
       expect(ofPartition.map(({ value }) => value?.data)).toContainEqual(
         expect.objectContaining({
           startOffset: 4,

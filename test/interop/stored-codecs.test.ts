@@ -1,4 +1,5 @@
-// Checks that common clients can read batches that the broker has recompressed to match the topic's compression.type.
+// Checks that common clients can read batches after the broker has recompressed them to match the topic's
+// compression.type.
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { type TestCluster, startTestCluster } from '../support/cluster.ts'

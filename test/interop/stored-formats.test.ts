@@ -32,7 +32,7 @@ const coordinators: readonly { topic: string; prefix: string; codec: Codec; type
 /** The record types of streams groups, and a cache record that only Kafka 4.0 writes. */
 const ignoredTypes = /^(?:Streams|ConsumerGroupPartitionMetadata)/
 
-/** Fields that Gregor skips when reading and never writes. */
+/** Gregor ignores these fields when it reads them, and it never writes them. */
 const droppedFields = new Set(['assignmentEpochs', 'assignmentTimestamp', 'nextProducerEpoch'])
 
 function kept(schema: Schema, fields: Fields): Fields {
@@ -117,7 +117,7 @@ describe.each(kafkaVersions)('Kafka %s', (kafkaVersion) => {
     timeoutMs
   )
 
-  /** Makes Kafka read a file that Gregor wrote, and then write the same contents back. */
+  /** Makes Kafka read a file that Gregor wrote and then write the same contents back. */
   async function rewritten(kind: string, file: string | Uint8Array): Promise<{ read: string; file: Buffer }> {
     const [read, hex] = await kafka.call<string[]>('rewrite', kind, Buffer.from(file).toString('hex'))
     return { read: read!, file: Buffer.from(hex!, 'hex') }
@@ -183,7 +183,7 @@ describe.each(kafkaVersions)('Kafka %s', (kafkaVersion) => {
   )
 })
 
-/** `apply` makes Kafka write a record, and then replays that record. Unspecified fields get random values. */
+/** `apply` makes Kafka write a record and then replays that record. Unspecified fields get random values. */
 async function checkMetadata(
   { image }: MetadataReplay,
   apply: (name: string, fixed?: Fields) => Promise<Fields>

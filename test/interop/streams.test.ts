@@ -51,7 +51,7 @@ function start(main: string, ...args: string[]): Program {
   return program
 }
 
-/** Every line has a different mix of words. */
+/** Creates a writer. Each line that it writes has a different mix of words. */
 function createWriter() {
   let lines = 0
   const nextLine = () => {
@@ -81,7 +81,7 @@ async function expectedCounts(): Promise<string[]> {
 }
 
 /**
- * Returns whether the repartition topic is almost empty. That happens only if Kafka Streams sends DeleteRecords
+ * Returns true if the repartition topic is almost empty. That happens only if Kafka Streams sends DeleteRecords
  * requests.
  */
 async function isPurged(): Promise<boolean> {
@@ -122,13 +122,13 @@ describe('Kafka Streams', () => {
     for (const fault of faults) {
       const before = counted().length
       written = await writeSlice()
-      // The kill must happen while the application is processing.
+      // The application must be killed while it is processing records.
       await until('some words are counted', () => isWell() && counted().length > before, 90_000)
       await fault()
     }
     written = await writeSlice()
     await until('all words are counted', () => isWell() && counted().length >= written, 120_000)
-    // All records of a word are in one partition, so their order can be checked.
+    // All records for the same word are in one partition, so their order can be checked.
     const byWord = vocabulary.flatMap((word) => counted().filter((record) => record.startsWith(`${word} `)))
     expect(byWord).toEqual(await expectedCounts())
     await until('the application has deleted what it has counted', async () => isWell() && (await isPurged()), 60_000)

@@ -1,5 +1,5 @@
-// Tests transactions with two clients. librdkafka adds partitions explicitly, while the Java client lets the leaders
-// add them (KIP-890).
+// Tests transactions with two clients. librdkafka adds partitions explicitly. The Java client lets the leaders add them
+// (KIP-890).
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { killBroker, type TestCluster, startTestCluster } from '../support/cluster.ts'

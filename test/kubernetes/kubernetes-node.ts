@@ -6,7 +6,7 @@ import { run, runOk, type RunResult } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
 
-/** The timeout for every wait. It expires only if something hangs. */
+/** The timeout for all waiting in this file. It expires only if something hangs. */
 export const TIMEOUT_MS = 400_000
 const namespaces = ['--net', '--mount', '--uts', '--pid', '--fork', '--mount-proc', '--kill-child']
 
@@ -62,7 +62,7 @@ export class KubernetesNode {
     )
     await this.#program.kill()
     await rm(this.directory, { recursive: true, force: true, maxRetries: 10 })
-    // Control groups are not removed with the namespaces, so they outlive the killed containers.
+    // Removing the namespaces does not remove the cgroups, so they outlive the killed containers.
     for (const controller of ['', ...(await readdir('/sys/fs/cgroup'))]) {
       for (const id of containers) await rmdir(join('/sys/fs/cgroup', controller, 'k8s.io', id)).catch(() => {})
     }

@@ -38,7 +38,10 @@ const podIds = async () =>
   (await node.kubectl(`get pods ${pods.join(' ')} -o jsonpath={.items[*].metadata.uid}`)).split(' ')
 const readyCount = async () => Number(await node.kubectl('get statefulset gregor -o jsonpath={.status.readyReplicas}'))
 
-/** Kills a broker with SIGKILL. The cluster must keep every record and accept writes, and Kubernetes must restart the broker. */
+/**
+ * Kills a broker with SIGKILL. The cluster must not lose any records and must keep accepting writes. Kubernetes must
+ * restart the broker.
+ */
 async function expectToSurviveKillOf(pod: string): Promise<void> {
   await untilHealthy()
   const restarts = () => node.kubectl(`get pod ${pod} -o jsonpath={.status.containerStatuses[0].restartCount}`)
@@ -76,7 +79,7 @@ afterAll(() => node?.dispose())
 test('the manifests install a healthy cluster that clients can reach through its Service', async () => {
   const manifests = join(node.directory, 'manifests')
   await cp(join(repository, 'deploy/kubernetes'), manifests, { recursive: true })
-  // The guide says to remove podAntiAffinity on a single node.
+  // The guide says to remove podAntiAffinity if the Kubernetes cluster has only one node.
   const patch = JSON.stringify([{ op: 'remove', path: '/spec/template/spec/affinity/podAntiAffinity' }])
   await appendFile(
     join(manifests, 'kustomization.yaml'),

@@ -43,7 +43,7 @@ export interface TestPrometheus {
 }
 
 /**
- * Returns the path of a Prometheus program. Uses the copy from `scripts/install/prometheus.sh` if there is one, or else
+ * Returns the path of a Prometheus program. It prefers the copy from `scripts/install/prometheus.sh` and falls back to
  * the system's copy.
  */
 export function program(name: 'prometheus' | 'promtool'): string {

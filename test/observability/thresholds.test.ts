@@ -75,7 +75,7 @@ interface Case {
    * and 1.
    */
   readonly values?: readonly [quiet: number, raised: number]
-  /** Returns one cluster state in two forms: Prometheus samples, and facts for the health engine. */
+  /** Returns the same cluster state in two forms: as Prometheus samples and as input for the health checks. */
   readonly at: (value: number) => readonly [Series[], Partial<Facts>]
 }
 

@@ -1,4 +1,4 @@
-// Installs the published packages outside the repository, as a user would, and tests them.
+// Installs the published packages outside the repository, as a user would. The tests then use these packages.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { cp, mkdir, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises'
@@ -144,7 +144,7 @@ describe('gregor dev', () => {
 })
 
 describe('an embedded broker', () => {
-  /** The current Node version, plus the Node versions that are available as npm packages for Linux. */
+  /** The current Node version and the versions that are available as npm packages for Linux. */
   const versions = process.platform === 'linux' ? ['', '22', '24', '26'] : ['']
 
   test.each(versions)(

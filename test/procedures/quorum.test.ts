@@ -103,8 +103,8 @@ async function untilCaughtUp(ids: readonly number[]): Promise<void> {
 }
 
 /**
- * Kills the active controller, then checks that the cluster still changes metadata, accepts writes and serves every
- * record.
+ * Kills the active controller. It then checks that the cluster still accepts metadata changes and writes, and that it
+ * serves every record.
  */
 async function expectWhole(voters: readonly number[], brokers = voters): Promise<void> {
   await untilVoters(voters)

@@ -1,4 +1,4 @@
-// Tests the runbooks that fix a problem by changing a topic, a transaction, a queue or the bucket.
+// Tests the runbooks in which the fix is a change to a topic, a transaction, a queue or the bucket.
 import { afterAll, describe, expect } from '@jest/globals'
 import { listAll } from '@gregor/tier'
 import { bodyOf } from '@gregor/tier/bucket'
@@ -13,7 +13,10 @@ import { beginTransaction } from './support/transaction.ts'
 describe('replicas', () => {
   const procedure = proceduresOn()
 
-  /** Makes a partition leaderless. Afterwards, only broker 2 is running, and it lacks the records from `write`. */
+  /**
+   * Makes a partition leaderless. Afterwards, only broker 2 is running, and it does not have the records that `write`
+   * produced.
+   */
   async function loseInSyncReplicas({ site }: Stage, ledger: Ledger, write: () => Promise<void>): Promise<void> {
     await site.untilInSync()
     await site.stop(2)

@@ -18,14 +18,14 @@ interface OpenApi {
 
 export const openApiText = readFileSync(join(repository, 'docs/reference/openapi.json'), 'utf8')
 
-// The OpenAPI file allows extra fields, so that later releases can add fields. The tests are stricter, because this
-// release must send only documented fields.
+// The OpenAPI file allows extra fields so that later releases can add them. The tests are stricter, because this
+// release must not send undocumented fields.
 const openApi = JSON.parse(openApiText, (_key, value: { type?: unknown; properties?: unknown } | null) =>
   value?.type === 'object' && value.properties !== undefined ? { additionalProperties: false, ...value } : value
 ) as OpenApi
 const ajv = new Ajv2020()
 
-/** Calls the route of an operation, and throws if the response does not match the OpenAPI file. */
+/** Calls an operation's endpoint. Throws if the response does not match the OpenAPI file. */
 export async function callOperation(
   cluster: Pick<LocalCluster, 'layout'>,
   name: string,

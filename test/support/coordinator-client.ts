@@ -129,8 +129,8 @@ export class CoordinatorClient {
   }
 
   /**
-   * Returns the group's committed offsets. If an open transaction contains offsets for the group, waits for it to end
-   * first.
+   * Returns the group's committed offsets. If an open transaction contains offsets for the group, this method waits
+   * until that transaction has ended.
    */
   async offsetsOf(group: string, partitionIndexes = [0, 1]): Promise<Offsets> {
     const groups = [{ groupId: group, topics: [{ name: this.topic, topicId: ZERO_TOPIC_ID, partitionIndexes }] }]
@@ -214,7 +214,8 @@ export class CoordinatorClient {
   }
 
   /**
-   * Waits until the first partition has no open transaction, and returns what a read_committed consumer reads from it.
+   * Waits until the first partition has no open transaction. Returns the values that a read_committed consumer then
+   * reads.
    */
   async committedValues(): Promise<string[]> {
     const values: string[] = []

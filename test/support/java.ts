@@ -7,9 +7,9 @@ import { type Program, startProgram } from './program.ts'
 import { runOk } from './run.ts'
 
 /*
- * The Java programs in test/interop/java cover cases that Apache Kafka's command-line tools cannot cover.
- * `scripts/install/interop.sh` downloads the jars listed in the programs' pom.xml. The script needs Maven and JDK 17 or
- * newer.
+ * The Java programs in test/interop/java cover cases that Apache Kafka's command-line tools cannot test.
+ * `scripts/install/interop.sh` downloads the jars that are listed in the programs' pom.xml. The script needs Maven and
+ * JDK 17 or newer.
  */
 
 const directory = fileURLToPath(new URL('../../.tmp/java/', import.meta.url))

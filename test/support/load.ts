@@ -28,7 +28,8 @@ const partitions = 6
  * flight.
  *
  * Each send targets one partition, to avoid a bug in kafkajs 2.2.4. If a send spans several brokers and a leader dies
- * partway, the retry omits any partition whose new leader has already responded. The send still reports success.
+ * during the send, the retry omits any partition whose new leader has already responded. The send still reports
+ * success.
  */
 export function startLoad(kafka: Kafka, layout: Parameters<typeof startTailReader>[0], topic: string): Load {
   const acknowledged = new Map<string, true>()

@@ -5,8 +5,8 @@ import { expect } from '@jest/globals'
 import type { CoordinatorClient, Offsets, Producer } from './coordinator-client.ts'
 
 /**
- * Each scenario says what a group does under the second release and which offsets it must end up with. In Kafka, the
- * offsets were 7 and 8.
+ * Each scenario describes what a group does while the second release is running, and which offsets the group must have
+ * at the end. In Kafka, the offsets were 7 and 8.
  */
 const groupFates = {
   untouched: { 0: 7, 1: 8 },
@@ -38,8 +38,8 @@ const prefixes = ['orders', 'Größe', '注文', '😀']
 
 function namesOf<Fate extends string>(fates: Record<Fate, unknown>, kind: string, count: number): [string, Fate][] {
   return (Object.keys(fates) as Fate[]).flatMap((fate) =>
-    // The number must affect all bits of the name's hash. Otherwise the hashes of a whole series of names would have
-    // the same sign.
+    // The number must affect all bits of the name's hash. Otherwise, a whole series of names would have hashes with the
+    // same sign.
     Array.from({ length: count }, (_, n): [string, Fate] => [`${n * 7919}-${prefixes[n % 4]}-${fate}-${kind}`, fate])
   )
 }
@@ -81,7 +81,7 @@ export class MigratedWorkload {
     for (const [group] of this.#shareGroups) await client.setShareOffsets(group, { 0: 3, 1: 4 })
   }
 
-  /** Counts the groups that the test has not used and that have no offsets. */
+  /** Counts the groups that have no offsets, among those that the test has not used. */
   async countLostGroups(): Promise<number> {
     let count = 0
     for (const [group, fate] of this.#groups) {
@@ -111,8 +111,8 @@ export class MigratedWorkload {
     }
     for (const [group, fate] of this.#shareGroups) {
       if (fate === 'untouched') continue
-      // The new group's first state epoch can equal the epoch from Kafka. The second release then treats the request as
-      // a retry.
+      // The new group's first state epoch can be equal to the epoch that Kafka stored. In that case, the second release
+      // treats the request as a retry.
       await client.setShareOffsets(group, { 0: 5, 1: 6 })
       await client.setShareOffsets(group, { 0: 5, 1: 6 })
       if (fate === 'deleted') await this.#deleteGroup(group)

@@ -11,7 +11,8 @@ export interface Network {
 }
 
 /**
- * Returns whether this process can create a network namespace. If it cannot, prints a notice about the skipped checks.
+ * Returns true if this process can create a network namespace. Otherwise, it prints a notice that lists the skipped
+ * checks.
  */
 export function networkPossible(unchecked: string): boolean {
   if (spawnSync('unshare', ['--net', 'ip', 'link', 'set', 'lo', 'up']).status === 0) return true

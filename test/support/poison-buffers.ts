@@ -1,4 +1,5 @@
-// Runs before each test file. Released buffers are overwritten, so that any use after release corrupts the test's data.
+// Runs before each test file. It makes the code overwrite buffers when they are released, so that any use after release
+// corrupts the test's data.
 import { bufferPool } from '../../packages/shared/base/src/buffer-pool.ts'
 
 bufferPool.poisons = true

@@ -5,9 +5,9 @@ import { PROCESSES_MAX } from '@gregor/config'
 import { portProblem } from '@gregor/server'
 
 /*
- * Test files run in parallel, and a port looks free while its broker is starting or is down. To avoid conflicts, each
- * file takes ports only from the blocks that it has reserved. A file reserves a block by listening on the block's first
- * port.
+ * Test files run in parallel, and a port appears to be free while its broker is starting or is down. To avoid
+ * conflicts, each file uses only the ports in the blocks that it has reserved. A file reserves a block by listening on
+ * the block's first port.
  */
 
 /** The range lies below the ports in docker-compose.yml and below the kernel's ephemeral ports. */
@@ -83,7 +83,7 @@ export async function freePortsOfHost(count: number): Promise<number> {
 
 /** By default, a broker listens for other nodes on its client port plus this offset. */
 const PEER_PORT_OFFSET = 10_000
-/** On Linux, the kernel can assign this port and all higher ports to outgoing connections at any time. */
+/** On Linux, the kernel can assign any port from this number upward to an outgoing connection at any time. */
 const FIRST_EPHEMERAL_PORT = 32_768
 
 /** Returns a free client port. The inter-node port that is derived from it is free too. */

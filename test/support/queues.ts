@@ -47,7 +47,7 @@ export class Queues {
   }
 
   /**
-   * Sets the group's configs, and resolves when every broker has them. The group starts at the earliest record unless
+   * Sets the group's configs and resolves when every broker has them. The group starts at the earliest record unless
    * `configs` specifies otherwise.
    */
   async configureGroup(group: string, configs: Configs = {}): Promise<void> {

@@ -132,7 +132,7 @@ export async function readAll(
   return all.flat()
 }
 
-/** Follows a topic until the reader is stopped. */
+/** A reader that keeps reading new records from a topic until it is stopped. */
 export interface TailReader {
   /** The `partition/offset` of every record that was read. */
   readonly positions: ReadonlySet<string>

@@ -15,7 +15,7 @@ export interface RunOptions {
   readonly cwd?: string
 }
 
-/** Runs a program to completion, and kills it on timeout. Rejects if the program cannot be started. */
+/** Runs a program to completion, or kills it if it times out. Rejects if the program cannot be started. */
 export async function run(command: string, args: readonly string[], options: RunOptions = {}): Promise<RunResult> {
   const child = spawn(command, args, {
     stdio: ['pipe', 'pipe', 'pipe'],

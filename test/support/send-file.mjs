@@ -1,5 +1,5 @@
-// Tries to send part of a file to a loopback socket with the log's file adapter: when the file is not in the page
-// cache, when it is, and after it has been closed. Prints the results as JSON.
+// Uses the log's file adapter to send part of a file to a loopback socket, and prints the results as JSON. There are
+// three cases: the file is not in the page cache, it is in the page cache, and it has been closed.
 import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
 import { connect, createServer } from 'node:net'

@@ -12,7 +12,7 @@ import { aclFor, authorizer } from '../../packages/broker/kafka-api/test/support
 import { type RawClient, rawClient } from './raw-client.ts'
 import { until } from './until.ts'
 
-/** A user who may perform the listed operations on any resource, but no other operations. */
+/** A user who is allowed to perform only the listed operations, on any resource. */
 export interface TestUser {
   readonly name: string
   readonly permissions: readonly Permission[]

@@ -42,7 +42,7 @@ export interface Systemd {
   stop(): Promise<void>
 }
 
-/** Returns whether this process can start systemd. If it cannot, prints a notice about the skipped checks. */
+/** Returns true if this process can start systemd. Otherwise, it prints a notice that lists the skipped checks. */
 export function systemdPossible(unchecked: string): boolean {
   if (process.getuid?.() === 0 && existsSync(systemd)) return true
   console.info(`no systemd can be started here, which takes root: ${unchecked}`)

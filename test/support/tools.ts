@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process'
 
-/** Returns whether a program is installed. If it is not, prints a notice about the skipped checks. */
+/** Returns true if a program is installed. Otherwise, it prints a notice that lists the skipped checks. */
 export function toolPresent(program: string, unchecked: string): boolean {
   const { error } = spawnSync(program, ['--version'], { stdio: 'ignore' })
   if (error === undefined) return true

@@ -3,8 +3,8 @@ import { type ConfigKey, allBrokerKeys, allClientMetricsKeys, allGroupKeys, allT
 import { testFiles } from '../support/sources.ts'
 
 /**
- * Every config key must either have a test for its effect or be marked as having no effect. The title of such a test
- * starts with the key and a colon: `test('retention.ms: deletes old segments', …)`. Multiple keys are separated by
+ * Every config key must either have a test that checks its effect or be marked as having no effect. The title of such a
+ * test starts with the key and a colon: `test('retention.ms: deletes old segments', …)`. Multiple keys are separated by
  * commas.
  */
 const keys: readonly ConfigKey[] = [allBrokerKeys, allTopicKeys, allGroupKeys, allClientMetricsKeys].flatMap(

@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals'
 import { seededRandom } from '../support/seeded-random.ts'
 import { repository } from '../support/sources.ts'
 
-/** The rule that `npm run bench -- --compare` uses to decide whether a change is significant. */
+/** `npm run bench -- --compare` uses this rule to decide whether a change is significant. */
 const { hasMoved } = (await import(join(repository, 'scripts/bench/moved.mjs'))) as {
   hasMoved: (ratios: readonly number[]) => boolean
 }

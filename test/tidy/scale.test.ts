@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals'
 import { repository } from '../support/sources.ts'
 
-/** Runs `npm run bench -- scale` but takes no measurements. Returns the exit status and the errors. */
+/** Runs `npm run bench -- scale` without taking measurements. Returns the exit status and the errors. */
 function benchScale(...args: readonly string[]): { readonly status: number | null; readonly errors: string } {
   const script = join(repository, 'scripts/bench/scale/main.mjs')
   const { status, stderr } = spawnSync(process.execPath, [script, ...args], { encoding: 'utf8' })

@@ -1,5 +1,5 @@
-// Injects every kind of bucket failure, and kills brokers while they are using the bucket. No acknowledged record may
-// be lost, and no object may be leaked.
+// Injects every kind of bucket failure and kills brokers while they are using the bucket. The cluster must not lose any
+// acknowledged record or leak any object.
 import { setTimeout as pause } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
@@ -82,7 +82,7 @@ const hiccups: readonly Treatment[] = [
 const rareHiccups = [...hiccups, ...Array.from({ length: 30 }, () => pass)]
 
 /**
- * Applies the treatments to requests in round-robin order. Returns a function that reports the number of affected
+ * Applies the given faults to requests in round-robin order. Returns a function that reports the number of affected
  * requests.
  */
 function treatInTurn(treatments: readonly Treatment[]): () => number {
@@ -215,8 +215,8 @@ function killAtFirstDeletion(): Promise<number> {
   })
 }
 
-// Every partition has changed leader since the last delayed upload. Otherwise it would take 15 minutes to find the
-// objects from such uploads.
+// Every partition has had a leader change since the last delayed upload. Otherwise, the leaders would need 15 minutes
+// to find the objects from those uploads.
 test('retention deletes every object even if the leader is killed partway through', async () => {
   await killBroker(cluster, 3)
   await startAgain(3)

@@ -48,7 +48,7 @@ const tool = async (name: string, topic: string, ...args: string[]): Promise<str
   )
 const linesOf = ({ stdout }: { readonly stdout: string }): string[] => stdout.trim().split('\n')
 
-/** Returns the batches of a partition led by broker 1, starting at offset 0. */
+/** Returns the batches of a partition whose leader is broker 1, starting at offset 0. */
 async function bytesOf(topic: TieredTopic): Promise<Buffer> {
   const end = await topic.offset('end')
   const client = await rawClient(cluster.layout.brokers[0]!.kafkaPort)

@@ -143,7 +143,7 @@ test('the documented procedure for disabling tiered storage empties the bucket b
   expect(await exported('local')).toEqual(['9 e'])
 })
 
-/** Creates an ACL for bob. Once a resource has an ACL, all other users are denied access to it. */
+/** Creates an ACL for the user bob. Once a resource has an ACL, all other users are denied access to it. */
 async function giveToBob(...resource: readonly string[]): Promise<void> {
   expect(await gregor('acls', 'add', 'bob', 'describe', ...resource)).toMatchObject({ code: 0 })
 }

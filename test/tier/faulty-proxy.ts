@@ -10,8 +10,8 @@ interface Answer {
 }
 
 /**
- * A broker's request and the actions that a test can take on it. If the test sends no response, the connection is
- * closed.
+ * A request from a broker, with the actions that a test can take on it. If the test sends no response, the connection
+ * is closed.
  */
 export interface Passage {
   readonly broker: number

@@ -36,7 +36,7 @@ export interface Reply {
   readonly json: Parsed
 }
 
-/** Sends requests to one broker with curl. */
+/** Uses curl to send requests to one broker. */
 export class Curl {
   readonly url: string
   readonly #login: readonly string[]

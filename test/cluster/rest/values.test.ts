@@ -125,7 +125,7 @@ describe('records written by other producers', () => {
 
   test("stay byte-identical when they are resent from the console's form", async () => {
     await Promise.all([fill('opened'), curl.createTopic('drafts')])
-    // Skip the last record, because the console's form moves its schema id from a header to a prefix.
+    // Skip the last record, because the console's form moves that record's schema id from a header to a prefix.
     const originals = (await storedIn('opened')).slice(0, -1)
     for (const offset of originals.keys())
       await inConsole('POST', 'drafts/records', (await inConsole('GET', `opened/records/0/${offset}`)).json.draft)

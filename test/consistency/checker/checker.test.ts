@@ -86,7 +86,7 @@ describe('reports no anomaly for a valid history:', () => {
   })
 })
 
-/** Each entry has a history with exactly one fault, and the anomaly that the checker must report. */
+/** Each entry consists of a history with exactly one fault and the anomaly that the checker must report for it. */
 const bad: readonly (readonly [AnomalyKind, string, Partial<History>])[] = [
   ...badTransactions,
   ['lost-write', 'an acknowledged record is missing at the end', { sends: acked(), finals: [final(abc.slice(0, 2))] }],

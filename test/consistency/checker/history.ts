@@ -1,5 +1,5 @@
 /**
- * A record of every client operation and its result. The clients use two topics, one of which is transactional. A
+ * The history of every client operation and its result. The clients use two topics, one of which is transactional. A
  * history is plain data, so it can be written by hand, saved to a file and checked again. Times are in milliseconds on
  * a single monotonic clock.
  */
@@ -37,7 +37,7 @@ export interface Send {
   /** The time of the first attempt. */
   readonly sentMs: number
   attempts: number
-  /** The number of attempts that may have been appended. This excludes attempts that were definitely rejected. */
+  /** The number of attempts that may have appended the batch. Attempts that were definitely rejected do not count. */
   possible: number
   /** The base offset and time of the acknowledgement, or undefined if the batch was never acknowledged. */
   ack: { readonly offset: number; readonly ms: number } | undefined
@@ -83,7 +83,10 @@ export interface Transaction {
   commitAskedMs: number | undefined
 }
 
-/** The result of one `read_committed` fetch for one partition, excluding records that the response lists as aborted. */
+/**
+ * The result of one `read_committed` fetch for one partition. It excludes the records of transactions that the response
+ * lists as aborted.
+ */
 export interface CommittedPoll extends Poll {
   /** The reader's next fetch offset. The response covered all offsets from `from` up to `next`. */
   readonly next: number
@@ -104,7 +107,7 @@ export interface EndResponse {
 }
 
 /**
- * One offset commit by a group for one partition. The client sends the next commit only after this one has completed or
+ * An offset commit by a group for one partition. The client sends the next commit only after this one has completed or
  * been abandoned.
  */
 export interface Commit {
@@ -125,7 +128,9 @@ export interface CommitRead {
   readonly offset: number
   readonly node: number
   readonly askedMs: number
-  /** True if all faults had already been healed, so that the response cannot have come from a stale coordinator. */
+  /**
+   * True if all faults had already been healed. In that case, the response cannot have come from a stale coordinator.
+   */
   readonly final: boolean
 }
 

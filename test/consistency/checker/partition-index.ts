@@ -15,7 +15,7 @@ export interface PartitionIndex {
   readonly final: ReadonlyMap<number, ReadRecord>
 }
 
-/** The parts of a history from which an index is built. */
+/** The parts of a history that are used to build an index. */
 type Entries = Pick<History, 'sends' | 'polls' | 'ends' | 'finals'>
 
 export function indexPartitions(history: Entries): PartitionIndex[] {
@@ -63,7 +63,7 @@ export function isThere({ places, final }: PartitionIndex, value: string): boole
   return (places.get(value) ?? []).some((at) => final.get(at)?.value === value)
 }
 
-/** Describes a batch for an error message. */
+/** Returns a description of a batch, for use in an error message. */
 export function describeSend({ producer, number, idempotent, attempts, possible, ack }: Send): string {
   const kind = idempotent ? 'idempotent' : 'plain'
   const fate = ack === undefined ? 'not acknowledged' : `acknowledged at ${ack.offset}`

@@ -1,6 +1,6 @@
-// Test histories with transactions. In the valid history, producer t commits transaction 0 (a in partition 0, b in
-// partition 1), aborts transaction 1 (x in both), and commits transaction 2 (c in partition 0). A marker follows each
-// transaction.
+// Test histories that contain transactions. In the valid history, producer t commits transaction 0 (a in partition 0, b
+// in partition 1), aborts transaction 1 (x in both), and commits transaction 2 (c in partition 0). A marker follows
+// each transaction.
 import type { AnomalyKind } from './anomaly.ts'
 import { at, send } from './by-hand.ts'
 import type { CommittedPoll, History, Send, Transaction } from './history.ts'
@@ -77,7 +77,7 @@ export const goodTransactions: readonly (readonly [string, Partial<History>])[] 
   ['a commit has an unknown outcome, and its records are absent', unknown([], [])]
 ]
 
-/** Each entry has a history with exactly one fault, and the anomaly that the checker must report. */
+/** Each entry consists of a history with exactly one fault and the anomaly that the checker must report for it. */
 export const badTransactions: readonly (readonly [AnomalyKind, string, Partial<History>])[] = [
   [
     'aborted-read',

@@ -50,7 +50,7 @@ export class Actor {
     return told === undefined || told.leaderId < 0 ? undefined : told
   }
 
-  /** Records a violation if the error code is one that a well-behaved client should never receive. */
+  /** Reports a violation if the error code is one that a well-behaved client should never receive. */
   expect(api: Parameters<typeof checkCode>[0], code: number, what: string): void {
     try {
       checkCode(api, code, `${this.name}, ${what}`)

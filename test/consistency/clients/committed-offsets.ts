@@ -16,8 +16,8 @@ const refusals: ReadonlySet<number> = new Set([
 ])
 
 /**
- * The committed offsets of a reader that has a group id but does not join the group, like a consumer that calls
- * `assign`.
+ * The committed offsets of a reader that has a group id but does not join the group. Such a reader is like a consumer
+ * that calls `assign`.
  */
 export class CommittedOffsets {
   readonly #actor: Actor
@@ -30,7 +30,7 @@ export class CommittedOffsets {
     this.#coordinator = new Coordinator(actor, CoordinatorKind.group, group)
   }
 
-  /** Makes one attempt to commit the positions, and records the outcome. */
+  /** Makes one attempt to commit the positions and adds the outcome to the history. */
   async commit(positions: readonly Position[]): Promise<void> {
     const { topic, world, history } = this.#actor.stage
     const node = await this.#coordinator.find()

@@ -9,7 +9,9 @@ import { MortalActor } from './mortal-actor.ts'
 const lookEveryMs = 1000
 /** The average number of loop iterations between crashes of the reader. */
 const restartOneIn = 15
-/** A restarted reader rewinds by at most this many offsets. It often lands in the middle of a transaction. */
+/**
+ * A restarted reader rewinds by at most this many offsets. Its new position is often in the middle of a transaction.
+ */
 const stepsBackMax = 500
 
 /** A `read_committed` consumer that reads all partitions. It crashes occasionally. */

@@ -11,8 +11,8 @@ import type { ReadRecord } from '../checker/history.ts'
 import { recordsIn } from './fetch.ts'
 
 /**
- * Returns the records that a `read_committed` reader sees in a response, along with the reader's next offset. Skips
- * markers, aborted transactions (KIP-98), and records before the fetch offset.
+ * Returns the records that a `read_committed` reader sees in a response, along with the reader's next offset. It skips
+ * markers, aborted transactions (KIP-98) and any records below the fetch offset.
  */
 export function takeCommitted(
   bytes: Buffer,
@@ -26,7 +26,7 @@ export function takeCommitted(
     const { producerId, lastOffset, attributes } = header
     while (waiting.length > 0 && waiting[0]!.firstOffset <= lastOffset) aborting.add(waiting.shift()!.producerId)
     next = lastOffset + 1
-    // Any marker from this producer ends the producer's aborted transaction.
+    // Any marker with this producer id ends that producer's aborted transaction.
     if (isControl(attributes)) aborting.delete(producerId)
     else if (!isTransactional(attributes) || !aborting.has(producerId)) {
       records.push(...recordsIn(bytes, header).filter(({ offset }) => offset >= from))

@@ -6,7 +6,7 @@ import type { MortalActor } from './mortal-actor.ts'
 export interface Following {
   readonly positions: readonly Position[]
   readonly isolationLevel: IsolationLevel
-  /** Handles the leader's response for a position and advances the position. */
+  /** Handles the leader's response to a fetch from `position`, and advances that position. */
   readonly take: (position: Position, data: PartitionData) => void
 }
 
@@ -36,7 +36,7 @@ async function followOne(reader: MortalActor, nodeId: number, following: Followi
   }
 }
 
-/** Returns whether the leader responded successfully, with or without records. */
+/** Returns true if the leader responded successfully, even if the response has no records. */
 function takeGood(
   reader: MortalActor,
   position: Position,

@@ -35,7 +35,7 @@ export class LogLoad {
   /** The group ids under which readers commit offsets. */
   readonly groups = readers.map((name) => `offsets-of-${name}`)
 
-  /** Stops the producers, and waits until all their batches are acknowledged. */
+  /** Stops the producers and waits until all their batches are acknowledged. */
   async stopWriting(): Promise<void> {
     this.#writing = false
     await Promise.all(this.#producers.map((seat) => seat.stop()))

@@ -14,9 +14,9 @@ const inFlightMax = 5
 const recordsMax = 5
 const pauseMs = 120
 const brokerTimeoutMs = 1500
-/** The average number of bursts between two crashes of the producer. */
+/** The average number of bursts that the producer sends between two crashes. */
 const restartOneIn = 150
-/** A non-idempotent producer abandons a rejected batch with probability `1 / giveUpOneIn`. */
+/** The probability that a non-idempotent producer abandons a rejected batch is `1 / giveUpOneIn`. */
 const giveUpOneIn = 3
 
 /** These error codes guarantee that the attempt appended nothing. */
@@ -41,7 +41,7 @@ interface Identity {
 /**
  * An acks=all producer that writes to all partitions and resends each batch until it is acknowledged. An idempotent
  * producer has up to five batches in flight per partition. A non-idempotent producer has only one, and may abandon a
- * batch that was definitely rejected. Both kinds occasionally crash with requests in flight.
+ * batch that was definitely rejected. Both kinds of producer occasionally crash while requests are in flight.
  */
 export class Producer extends MortalActor {
   readonly #idempotent: boolean
@@ -72,8 +72,7 @@ export class Producer extends MortalActor {
     const { random } = this.stage.world
     const made = { batches: 0, sequence: 0 }
     while (this.running) {
-      // A leader accepts any sequence number from an unknown producer, so the producer sends its first batch on its
-      // own.
+      // A leader accepts any sequence number from an unknown producer, so the first batch is sent alone.
       const count = this.#idempotent && made.batches > 0 ? 1 + random.int(inFlightMax) : 1
       await this.#deliver(
         partition,
@@ -111,7 +110,7 @@ export class Producer extends MortalActor {
     return { send, bytes: buildRecordBatch({ records, ...sequence }) }
   }
 
-  /** Pipelines the batches in order, and retries until all of them are acknowledged. */
+  /** Pipelines the batches in order and retries until all of them are acknowledged. */
   async #deliver(partition: number, batches: readonly Batch[]): Promise<void> {
     let open = batches
     for (let failures = 0; open.length > 0 && !this.crashed; failures++) {

@@ -15,7 +15,7 @@ export class Seat<Client extends MortalActor> {
     return this.#present
   }
 
-  /** Stops restarting clients, and resolves when the current client has finished its pending work. */
+  /** Stops restarting clients. Resolves when the current client has finished its pending work. */
   async stop(): Promise<void> {
     this.#open = false
     this.#present?.stop()

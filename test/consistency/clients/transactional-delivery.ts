@@ -90,7 +90,7 @@ async function tryOnce(
   return aborts.includes(true) ? 'abort' : 'answered'
 }
 
-/** Records the leader's response for a batch, and returns whether the transaction must be aborted. */
+/** Adds the leader's response for a batch to the history. Returns true if the transaction must be aborted. */
 function judge(actor: MortalActor, send: Send, answer: PartitionProduceResponse): boolean {
   const { topic, world, complain } = actor.stage
   const { errorCode, baseOffset, currentLeader } = answer

@@ -20,7 +20,7 @@ export interface Begun {
 
 /**
  * A transactional producer that writes to several partitions in each transaction. It commits most transactions and
- * aborts the rest. It occasionally crashes in the middle of a transaction. If it is fenced, it exits.
+ * aborts the rest. It occasionally crashes in the middle of a transaction. It exits if it is fenced.
  */
 export class TransactionalProducer extends MortalActor {
   readonly #options: SessionOptions
@@ -72,7 +72,7 @@ export class TransactionalProducer extends MortalActor {
     return transaction
   }
 
-  /** Picks a random set of partitions, and creates one batch for each. */
+  /** Picks a random set of partitions and creates one batch for each. */
   #draw(): Send[] {
     const { partitions, world } = this.stage
     const { random, clock } = world

@@ -29,7 +29,7 @@ interface Identity {
 }
 
 /**
- * The interpretation of a coordinator's response. This is a step outcome, a retriable error code, or undefined if there
+ * The result of interpreting a coordinator's response: a step outcome, a retriable error code, or undefined if there
  * was no response.
  */
 type Verdict = Step | number | undefined
@@ -73,7 +73,9 @@ export class TransactionalSession {
     this.#coordinator = new Coordinator(actor, CoordinatorKind.transaction, options.transactionalId)
   }
 
-  /** Initializes the transactional id. If `again` is true, keeps the producer id and bumps its epoch (KIP-360). */
+  /**
+   * Initializes the transactional id. If `again` is true, the producer keeps its id and its epoch is bumped (KIP-360).
+   */
   async initialize({ again = false }: { readonly again?: boolean } = {}): Promise<Step> {
     const { transactionalId, timeoutMs: transactionTimeoutMs } = this.#options
     const message = { transactionalId, transactionTimeoutMs, ...(again ? this.#identity : {}) }
@@ -205,7 +207,7 @@ export class TransactionalSession {
     return { send, bytes: buildRecordBatch({ records, ...this.#identity, baseSequence, transactional: true }) }
   }
 
-  /** Switches to a new epoch, and resets the sequence numbers. */
+  /** Switches to a new epoch and resets the sequence numbers. */
   #goOn({ producerId, producerEpoch }: Identity): void {
     this.#identity = { producerId, producerEpoch }
     this.#sequences.clear()

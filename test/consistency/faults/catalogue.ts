@@ -4,7 +4,7 @@ import type { Fault, Trial } from '../run/site.ts'
 import type { Links } from './links.ts'
 import type { Operator } from './operator.ts'
 
-/** The controls that a fault can use on local broker processes. */
+/** The operations that a fault can perform on local broker processes. */
 interface Scene extends Trial {
   readonly operator: Operator
   readonly links: Links
@@ -17,8 +17,9 @@ interface SceneFault {
 
 const minuteMs = 60_000
 /**
- * The maximum clock jumps. Such jumps must not cause any errors, because brokers accept timestamps up to an hour ahead
- * (`message.timestamp.after.max.ms`) and keep idle producers for a day (`producer.id.expiration.ms`).
+ * The maximum size of a clock jump in each direction. These jumps must not cause errors. Brokers accept timestamps up
+ * to an hour ahead (`message.timestamp.after.max.ms`), and they remember idle producers for a day
+ * (`producer.id.expiration.ms`).
  */
 const jumpMs = { back: 50 * minuteMs, ahead: 12 * 60 * minuteMs }
 

@@ -45,7 +45,7 @@ export class Links {
     return links
   }
 
-  /** The environment variables that give a broker process the proxy addresses. */
+  /** Returns the environment variables that pass the proxy addresses to a broker process. */
   get environment(): Record<string, string> {
     return { GREGOR_TEST_LINKS: JSON.stringify(this.#ports) }
   }

@@ -60,7 +60,7 @@ async function look(): Promise<Seen> {
   return JSON.parse((await lines.next()).value as string) as Seen
 }
 
-/** Applies a change, and returns what the process observes once the change has taken effect. */
+/** Applies a change and waits until it has taken effect. Returns what the process then observes. */
 async function change(to: Partial<Machine>, heard: (seen: Seen) => boolean): Promise<Seen> {
   await machines.change(1, to, (signal) => broker.kill(signal))
   await until('the process has heard', async () => heard(await look()))

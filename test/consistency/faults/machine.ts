@@ -33,7 +33,10 @@ export class Machines {
     return { GREGOR_TEST_MACHINES: this.#folder }
   }
 
-  /** Sets the faults of a broker's machine and notifies the process with `signal`. Omitted faults are cleared. */
+  /**
+   * Sets the faults of a broker's machine and notifies the process with `signal`. Any fault that is not listed is
+   * cleared.
+   */
   async change(id: number, change: Partial<Machine>, signal: (name: 'SIGUSR2') => void): Promise<void> {
     await writeFile(join(this.#folder, `${id}.json`), JSON.stringify({ ...sound, ...change }))
     signal('SIGUSR2')

@@ -10,7 +10,7 @@ const stopMs = 30_000
 /** How long a broker may take to detect a failing disk and exit. */
 const giveUpMs = 15_000
 
-/** Starts and stops the broker processes, and detects unexpected exits. */
+/** Starts and stops the broker processes. It also detects unexpected exits. */
 export class Operator {
   readonly cluster: TestCluster
   readonly observer: Observer
@@ -53,7 +53,7 @@ export class Operator {
     this.#watch(id)
   }
 
-  /** Sends SIGTERM, and records a violation if the broker does not shut down cleanly in time. */
+  /** Sends SIGTERM. If the broker does not shut down cleanly in time, that is reported as a violation. */
   async stop(id: number): Promise<void> {
     this.#mayEnd.add(id)
     this.cluster.process(id).signal('SIGTERM')
@@ -79,14 +79,20 @@ export class Operator {
     return this.#changeMachine(id, { clockAheadMs: aheadMs })
   }
 
-  /** Makes every sync fail on a broker's only disk. Records a violation if the broker does not exit as a result. */
+  /**
+   * Makes every sync fail on a broker that has only one disk. If the broker does not exit as a result, that is reported
+   * as a violation.
+   */
   async failSyncs(id: number): Promise<void> {
     this.#mayEnd.add(id)
     await this.#changeMachine(id, { syncsFail: true })
     await this.#expectEnd(id, { what: `the syncs of broker ${id} fail`, code: 1, withinMs: giveUpMs })
   }
 
-  /** Fills the small disk temporarily. Then restarts the broker that uses it, because that broker may have exited. */
+  /**
+   * Temporarily fills the small disk. Afterwards, it restarts the broker that uses the disk, because that broker may
+   * have exited.
+   */
   async fillDisk(durationMs: number): Promise<void> {
     const ballast = this.#ballast!
     const { broker } = ballast
@@ -103,7 +109,10 @@ export class Operator {
     return this.#ballast !== undefined
   }
 
-  /** Waits for the broker to exit with the given code. On timeout, records a violation and kills the broker. */
+  /**
+   * Waits for the broker to exit with the given code. If that takes too long, it reports a violation and kills the
+   * broker.
+   */
   async #expectEnd(
     id: number,
     { what, code, withinMs }: { readonly what: string; readonly code: number; readonly withinMs: number }
@@ -125,7 +134,7 @@ export class Operator {
     })
   }
 
-  /** After this call, a broker can exit without causing a violation. */
+  /** After this call, it is no longer a violation if a broker exits. */
   letEnd(): void {
     for (const id of this.ids) this.#mayEnd.add(id)
   }

@@ -1,4 +1,4 @@
-// Determines the broker id of the current process from the path of its properties file.
+// Uses the path of the properties file to determine the broker id of the current process.
 import process from 'node:process'
 
 /** Undefined if this process is not a broker. */

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net'
 
-/** The network conditions from one broker to another. They can change while connections are open. */
+/** The network conditions for traffic from one broker to another. They can change while connections are open. */
 export interface Way {
   /**
    * If true, the link delivers nothing. Buffered bytes arrive once the link is restored, as after a network partition.

@@ -12,7 +12,7 @@ export interface RunReport {
   readonly minutes: number
   readonly history: History
   readonly strikes: readonly Strike[]
-  /** The kinds of fault that this environment does not support, each with the reason. */
+  /** The kinds of faults that this environment does not support, each with a reason. */
   readonly left: readonly string[]
   readonly groups: Readonly<Record<string, number>>
   readonly anomalies: readonly Anomaly[]

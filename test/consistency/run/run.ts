@@ -51,7 +51,8 @@ export interface RunOptions {
 }
 
 /**
- * Runs clients while injecting faults, then heals the cluster and checks the history. Disposes of the site afterwards.
+ * Runs clients while faults are injected. It then heals the cluster, checks the history and disposes of the test
+ * environment.
  */
 export async function runConsistency(site: Site, options: RunOptions): Promise<RunReport> {
   try {
@@ -126,7 +127,7 @@ class Run {
     return report
   }
 
-  /** Runs the task and records any error as a violation, so that the partial history is still checked. */
+  /** Runs the task and reports any error as a violation, so that the partial history is still checked. */
   async #guarded(task: () => Promise<void>): Promise<void> {
     await task().catch((error: Error) => this.#stage.complain(error.message))
   }
@@ -140,7 +141,7 @@ class Run {
   }
 
   /**
-   * Injects faults one at a time, and undoes each fault before injecting the next. Stops when the time is up or a
+   * Injects faults one at a time. Each fault is undone before the next one starts. Stops when the time is up or a
    * violation is found.
    */
   async #trouble(): Promise<void> {
@@ -186,7 +187,7 @@ class Run {
     await this.#writesGoOn(healMs)
   }
 
-  /** Waits until every partition has acknowledged a batch that was sent after this call. */
+  /** Waits until a batch that was sent after this call has been acknowledged in every partition. */
   async #writesGoOn(timeoutMs: number): Promise<void> {
     const { sends } = this.#history
     const nowMs = performance.now()
@@ -202,8 +203,8 @@ class Run {
   }
 
   /**
-   * Waits until all records are acknowledged and read, and lets the groups check their results. Then stops the brokers
-   * and reads their disks.
+   * Waits until all records have been acknowledged and read, and lets the groups check their results. It then stops the
+   * brokers and reads their disks.
    */
   async #comeToRest({ load, transactions, groups }: Workloads): Promise<void> {
     const healedMs = performance.now()

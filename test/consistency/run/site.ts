@@ -5,12 +5,13 @@ import type { Observer } from '../faults/observer.ts'
 
 export interface Trial {
   readonly random: SeededRandom
-  /** Resolves when every partition has acknowledged a new batch, or when the timeout expires. */
+  /** Resolves when a new batch has been acknowledged in every partition, or when the timeout expires. */
   readonly writesGoOn: (timeoutMs: number) => Promise<void>
 }
 
 /**
- * A temporary fault. When `strike` resolves, all brokers are running and connected again, but may not be in sync yet.
+ * A temporary fault. When `strike` resolves, all brokers are running and connected again, but they may not be in sync
+ * yet.
  */
 export interface Fault {
   readonly kind: string
@@ -23,7 +24,7 @@ export interface Site {
   readonly layout: LocalClusterLayout
   readonly bootstrap: string
   readonly output: TestCluster['output']
-  /** The kinds of fault that this environment does not support, each with the reason. */
+  /** The kinds of faults that this environment does not support, each with a reason. */
   readonly left: readonly string[]
   isRunning(id: number): boolean
   /** Resolves when every running broker reports that it is ready. */

@@ -10,7 +10,8 @@ const wcag = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa']
 const colours = ['color-contrast', 'link-in-text-block']
 
 /**
- * Themes change only colours, so the other rules are checked once per width. The last variant stays active afterwards.
+ * Themes change only the colors, so all other rules are checked only once per width. The last variant stays active
+ * afterwards.
  */
 const looks = [
   { colorScheme: 'light', width: 320, rules: colours },
@@ -64,6 +65,6 @@ async function saveScreenshot(page: Page, name: string): Promise<void> {
   const directory = process.env['SCREENSHOTS']
   if (directory === undefined) return
   const fullPage = (await page.locator('dialog').count()) === 0
-  // Hiding the caret would inject a style that the content security policy blocks.
+  // To hide the caret, Playwright would inject a style, which the content security policy blocks.
   await page.screenshot({ path: join(directory, `${name}.png`), fullPage, caret: 'initial' })
 }

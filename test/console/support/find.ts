@@ -7,7 +7,7 @@ type Name = string | RegExp
 export const button = (place: Scope, name: Name): Locator => place.getByRole('button', { name, exact: true })
 export const field = (place: Scope, label: Name): Locator => place.getByLabel(label, { exact: true })
 
-/** These helpers use only the keyboard. */
+/** These helpers operate the page with the keyboard only. */
 export const press = (place: Scope, name: Name): Promise<void> => pressOn(button(place, name))
 export const follow = (place: Scope, name: Name): Promise<void> =>
   pressOn(place.getByRole('link', { name, exact: true }).first())
@@ -15,7 +15,7 @@ export const enter = (place: Scope, label: Name, text: string): Promise<void> =>
 export const chooseNext = (place: Scope): Promise<void> =>
   pressOn(place.getByRole('radio', { checked: true }), 'ArrowRight')
 
-/** Waits for the text to appear, and fails on timeout. */
+/** Waits for the text to appear. Fails on timeout. */
 export const sees = (place: Scope, text: Name): Promise<void> =>
   place.getByText(text).filter({ visible: true }).first().waitFor()
 

@@ -2,7 +2,7 @@ import type { Locator } from 'playwright-core'
 
 const tabsMax = 150
 
-/** Presses Tab until `target` has the focus, and fails if the keyboard cannot reach it. */
+/** Presses Tab until `target` has focus. Fails if `target` cannot be reached with the keyboard. */
 async function tabTo(target: Locator): Promise<void> {
   const page = target.page()
   await target.waitFor()
@@ -13,14 +13,14 @@ async function tabTo(target: Locator): Promise<void> {
   }
 }
 
-/** Tabs to a link or button, waits until it is enabled, and presses a key. */
+/** Presses Tab until a link or button has focus, waits until it is enabled, and then presses a key. */
 export async function pressOn(target: Locator, key = 'Enter'): Promise<void> {
   await target.and(target.page().locator(':not([aria-disabled=true])')).waitFor()
   await tabTo(target)
   await target.page().keyboard.press(key)
 }
 
-/** Tabs to a field and replaces its text. */
+/** Presses Tab until a field has focus, and then replaces its text. */
 export async function typeInto(target: Locator, text: string): Promise<void> {
   await pressOn(target, 'ControlOrMeta+a')
   await target.page().keyboard.insertText(text)

@@ -11,12 +11,15 @@ export type Configs = Readonly<Record<string, string | number | boolean>>
 type Exchange<Result> = (connection: RawClient) => Promise<Result>
 
 export interface TopicSpec {
-  /** The replicas of each partition, or a partition count if the controller should place the replicas. */
+  /**
+   * Either the replica list of each partition, or just a partition count. With a count, the controller places the
+   * replicas.
+   */
   readonly partitions: readonly (readonly number[])[] | number
   readonly configs?: Configs
 }
 
-/** The timeout for every wait. It expires only if a test hangs. */
+/** The timeout for all waiting. It expires only if a test hangs. */
 export const TIMEOUT_MS = 180_000
 const ATTEMPT_TIMEOUT_MS = 15_000
 const coordinatorTypes = { group: 0, transaction: 1 }

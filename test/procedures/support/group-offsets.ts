@@ -4,10 +4,7 @@ import { OffsetCommitApi } from '@gregor/protocol/messages/offset-commit'
 import { OffsetFetchApi } from '@gregor/protocol/messages/offset-fetch'
 import { type Client, ok } from './client.ts'
 
-/**
- * Enough groups to cover most of the 50 partitions of `__consumer_offsets`. Their ids have both positive and negative
- * hashes.
- */
+/** These groups cover most of the 50 partitions of `__consumer_offsets`. Some of their ids have negative hashes. */
 const groups = Array.from({ length: 100 }, (_, index) => `${(index * 7919).toString(36)}-billing-service`)
 
 /** Commits a different offset in partition 0 for each group: `first`, `first + 1` and so on. */

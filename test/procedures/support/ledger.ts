@@ -95,15 +95,16 @@ export class Ledger {
   }
 
   /**
-   * Tolerates the loss of all but the first `count` entries. Surviving entries must still be at their original offsets.
+   * Allows all entries except the first `count` to be lost. The surviving entries must still be at their original
+   * offsets.
    */
   acceptLossAfter(count: number): void {
     for (const entry of this.entries.splice(count)) this.#losable.add(identity(entry))
   }
 
   /**
-   * Returns the entries that a `read_committed` consumer reads from the start of each partition. Omits entries whose
-   * loss is tolerated.
+   * Returns the entries that a `read_committed` consumer reads from the start of each partition. Entries that are
+   * allowed to be lost are omitted.
    */
   async read(): Promise<Entry[]> {
     const indexes = Array.from({ length: this.partitions }, (_, index) => index)

@@ -32,8 +32,9 @@ export type Procedure = (pages: readonly string[], title: string, steps: (stage:
 
 /**
  * Starts a cluster for the enclosing `describe`. Returns a function for declaring tests on that cluster. Each test
- * carries out a procedure, waits until doctor finds no problems, and kills one more node. The cluster must then still
- * accept writes and metadata changes. It must also serve every acknowledged record and committed offset.
+ * carries out a procedure, waits until `gregor doctor` finds no problems, and kills one more node. After that, the
+ * cluster must still accept writes and metadata changes. It must also serve every acknowledged record and committed
+ * offset.
  */
 export function proceduresOn(options: () => Promise<SiteOptions> | SiteOptions = () => ({})): Procedure {
   let site: Site

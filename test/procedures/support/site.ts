@@ -27,7 +27,7 @@ export interface SiteOptions extends Pick<TestClusterOptions, 'commandOf' | 'pre
   readonly settings?: (broker: LocalBrokerLayout) => Settings
 }
 
-/** A cluster with three voters and a spare host for broker 4. Its methods perform operator actions. */
+/** A cluster with three voters and a spare host for broker 4. Its methods do what an operator would do. */
 export class Site {
   readonly cluster: TestCluster
   readonly client: Client
@@ -77,7 +77,7 @@ export class Site {
     await retry(`gregor ${line}`, attempt, 500)
   }
 
-  /** Runs one of Kafka's tools, and returns its output. */
+  /** Runs one of Kafka's tools and returns its output. */
   async kafka(tool: keyof typeof toolClasses, line: string): Promise<string> {
     const words = ['--bootstrap-server', this.cluster.bootstrap, ...line.split(' ')]
     return (await runKafkaTool(toolClasses[tool], words)).stdout
@@ -97,7 +97,7 @@ export class Site {
     await Promise.all(ids.map((id) => killBroker(this.cluster, id)))
   }
 
-  /** Restarts the brokers one at a time. After each restart, waits until the cluster is healthy. */
+  /** Restarts the brokers one at a time, and waits for the cluster to become healthy after each restart. */
   async restart(...ids: number[]): Promise<void> {
     for (const id of ids) {
       await this.stop(id)
@@ -125,7 +125,7 @@ export class Site {
     await retry('gregor doctor', () => this.gregor('doctor'), 500)
   }
 
-  /** Use this instead of `untilHealthy` when doctor reports unrelated findings, such as mixed versions. */
+  /** Use this instead of `untilHealthy` when `gregor doctor` reports unrelated problems, such as mixed versions. */
   async untilInSync(): Promise<void> {
     await this.client.atAny('bringing all replicas in sync', async (connection) => {
       const { topics } = await connection.request(MetadataApi, 12, { topics: null, allowAutoTopicCreation: false })
@@ -148,7 +148,7 @@ export class Site {
     return this.reassignmentOf(topics.map((topic) => ({ topic, partition: 0, replicas, log_dirs: logDirs })))
   }
 
-  /** Moves partition 0 of each topic, and waits until the first replica is the leader. */
+  /** Moves partition 0 of each topic and waits until the first replica is the leader. */
   async move(topics: readonly string[], replicas: readonly number[]): Promise<void> {
     const file = await this.reassignment(topics, replicas)
     await this.kafka('kafka-reassign-partitions', `${file} --execute`)

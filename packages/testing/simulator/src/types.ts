@@ -40,7 +40,9 @@ export interface ObservedNode {
   readonly metadataLosses: number
   /** Whether a bit was flipped in one of the node's logs. If so, the node may replace a log with a new one. */
   readonly damaged: boolean
-  /** Whether a log directory of the node has failed. If so, the node recreates the lost logs in another directory. */
+  /**
+   * True if one of the node's log directories has failed. The node then recreates the lost logs in another directory.
+   */
   readonly lostDir: boolean
 }
 
@@ -93,7 +95,7 @@ export interface ClientConnection {
   close(): void
 }
 
-/** The environment of simulated clients. None of its methods throws. */
+/** The environment in which simulated clients run. Its methods never throw. */
 export interface ClientWorld {
   readonly clock: Clock
   readonly scheduler: Scheduler
@@ -124,7 +126,7 @@ export interface WorkloadShape {
 /** A set of simulated clients with a common purpose. The workload also checks the responses that they receive. */
 export interface Workload {
   readonly name: string
-  /** Setup that runs after the topics are created and before any fault. */
+  /** Runs after the topics have been created and before any fault is injected. */
   prepare?(): Promise<void>
   start(): void
   /** Like `stop`, but producers keep writing. Undefined if the workload has no such producers. */

@@ -139,7 +139,7 @@ export class BrokerProcess {
     const { handler } = this.#apis!.get(api.key)!
     const version = api.versions.max
     const writer = new Writer()
-    // Encoding and decoding the request fills in its default values.
+    // Encode and decode the request to fill in its default values.
     api.encodeRequest(writer, request, version)
     const decoded = api.decodeRequest(new Reader(writer.toBuffer()), version)
     const response = await handler.handle(decoded, {

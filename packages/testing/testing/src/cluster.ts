@@ -87,7 +87,7 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /**
-   * Creates a topic, and resolves when every running broker knows about it. If `clear()` has recreated a declared topic
+   * Creates a topic and resolves when every running broker knows about it. If `clear()` has recreated a declared topic
    * with this name, that topic is replaced.
    */
   async createTopic(name: string, options: TopicOptions = {}): Promise<void> {
@@ -108,7 +108,7 @@ export class TestCluster implements AsyncDisposable {
     })
   }
 
-  /** Deletes a topic and its records, and resolves when every running broker has applied the deletion. */
+  /** Deletes a topic and its records. Resolves when every running broker has applied the deletion. */
   async deleteTopic(name: string): Promise<void> {
     this.#recreated.delete(name)
     await this.#deleteTopics(`deleteTopic('${name}')`, [name])
@@ -158,7 +158,7 @@ export class TestCluster implements AsyncDisposable {
     return this.#faults.disconnect(api, fault)
   }
 
-  /** Faults that have triggered fewer times than planned. This list should be empty at the end of a test. */
+  /** Returns the faults that were injected fewer times than planned. This list should be empty at the end of a test. */
   get pendingFaults(): readonly Fault[] {
     return this.#faults.pending
   }
@@ -211,7 +211,7 @@ export class TestCluster implements AsyncDisposable {
     if (this.#stopped !== undefined) throw new MisuseError(call, 'the cluster is stopped')
   }
 
-  /** While coordinators are moving, some groups are not listed by any broker, so the deletion is retried. */
+  /** While coordinators are moving, some groups are not listed by any broker, so this method retries the deletion. */
   async #deleteGroups(call: string): Promise<void> {
     const endMs = this.#time.nowMs + ADMIN_MS_MAX
     for (;;) {

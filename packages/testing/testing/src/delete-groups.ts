@@ -12,7 +12,9 @@ import type { BrokerProcess } from './broker-process.ts'
 /** The member epoch that a member sends to leave the group permanently (KIP-848). */
 const LEAVING = -1
 
-/** Functions that remove members, by group type. Any other type is treated as a classic group. */
+/**
+ * The function that removes members from each type of group. A group of any other type is treated as a classic group.
+ */
 const removers: Readonly<Record<string, typeof removeMembers>> = { consumer: removeConsumers, share: removeWorkers }
 
 /** Deletes the groups that a broker coordinates. Resolves with the errors. */
@@ -24,7 +26,9 @@ export async function deleteGroupsAt(broker: BrokerProcess): Promise<number[]> {
   return [errorCode, ...results.map((result) => result.errorCode)].filter((code) => code !== ErrorCode.NONE)
 }
 
-/** If a consumer stops while its coordinator is moving, it stays a member and blocks new members until it times out. */
+/**
+ * A consumer that stops while its coordinator is moving stays in the group. It blocks new members until it times out.
+ */
 async function removeMembers(broker: BrokerProcess, groupId: string): Promise<void> {
   const described = await broker.ask(DescribeGroupsApi, { groups: [groupId] })
   const members = described.groups.flatMap((group) => group.members)

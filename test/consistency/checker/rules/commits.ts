@@ -2,10 +2,10 @@ import type { Anomaly } from '../anomaly.ts'
 import type { Commit, CommitRead, History } from '../history.ts'
 
 /**
- * Checks committed offsets. A coordinator may return only an offset that was committed. That offset must not be older
- * than the last acknowledged commit. During faults, each coordinator is checked separately, because a deposed
- * coordinator may return stale data until it learns that it was replaced. After the faults are healed, all coordinators
- * are checked together. If a commit gets no response, it may take effect late and overwrite newer commits.
+ * Checks committed offsets. A coordinator must never return an offset that was not committed, or one that is older than
+ * the last acknowledged commit. During faults, each coordinator is checked separately, because a deposed coordinator
+ * may return stale data until it learns that it was replaced. After the faults are healed, all coordinators are checked
+ * together. If a commit gets no response, it may take effect late and overwrite newer commits.
  */
 export function checkCommits({ commits, commitReads }: History): Anomaly[] {
   const histories = new Map<string, Commit[]>()

@@ -4,7 +4,7 @@ import type { PartitionIndex } from '../partition-index.ts'
 
 /**
  * Checks that a `read_committed` reader gets every committed record once, in order, and only below the last stable
- * offset. Markers and aborted records leave gaps, so each poll records the offset range that it covered.
+ * offset. Markers and aborted records leave gaps, so each poll includes the offset range that it covered.
  */
 export function checkCommittedPolls(
   { partition, final }: PartitionIndex,

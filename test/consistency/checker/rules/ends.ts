@@ -20,7 +20,7 @@ class HighestByEpoch<Item> {
     if (before === undefined || before.end < end) this.#best.set(epoch, { end, item })
   }
 
-  /** Returns the highest end offset of all epochs up to `epoch`. */
+  /** Returns the highest end offset in any epoch up to `epoch`. */
   upTo(epoch: number): { readonly end: number; readonly item: Item } | undefined {
     let highest: { readonly end: number; readonly item: Item } | undefined
     for (const [at, one] of this.#best) if (at <= epoch && one.end > (highest?.end ?? -1)) highest = one

@@ -30,8 +30,8 @@ export function checkAckOffset({ partition, places, final }: PartitionIndex, sen
 }
 
 /**
- * Checks that a rejected batch is absent, and that a stored batch is contiguous. A batch may appear at most once for
- * each attempt that may have appended it.
+ * Checks that a rejected batch is not in the log, and that the records of a stored batch are contiguous. The log may
+ * contain one copy of a batch for each attempt that could have appended it.
  */
 export function checkPlaces({ partition, places }: PartitionIndex, send: Send): Anomaly[] {
   const { values, idempotent, possible } = send

@@ -6,7 +6,10 @@ import { checkOffsets } from './offsets.ts'
 import { checkOrder } from './order.ts'
 import { checkAckOffset, checkPlaces } from './sends.ts'
 
-/** Checks the transactional topic: what `read_committed` readers saw, and the atomicity of each transaction. */
+/**
+ * Checks the transactional topic. This covers the records that `read_committed` readers saw and the atomicity of each
+ * transaction.
+ */
 export function checkTransactions({
   transactions,
   committedPolls: polls,

@@ -7,7 +7,7 @@ import { Client } from '../workloads/client/client.ts'
 import { SeededRandom } from '../world/random.ts'
 import type { SimCluster } from '../world/sim-cluster.ts'
 
-/** A call to a healthy bucket can take effect up to this long after the calling process has exited. */
+/** A request to a healthy bucket can take effect up to this long after the sending process has exited. */
 const LATE_CALLS_MS = 200
 const LIMIT_MS = 60_000
 
@@ -18,10 +18,10 @@ export function drawRestores(seed: number, hasBucket: boolean): number {
 }
 
 /**
- * Backs up all nodes, lets the cluster write more records, and then restores the backup, which discards those records.
- * Workloads and checkers never see the discarded history. To them, the period looks like a full cluster outage. It is a
- * violation if a discarded record appears later. Objects that were uploaded during the period stay in the bucket.
- * Objects that were deleted are restored.
+ * Backs up all nodes, lets the cluster write more records, and then restores the backup. The restore discards the new
+ * records. Workloads and checkers never see the discarded history. To them, the period looks like a full cluster
+ * outage. It is a violation if a discarded record appears later. Objects that were uploaded during the period stay in
+ * the bucket. Objects that were deleted are restored.
  */
 export async function restoreBackup(cluster: SimCluster, restores: number): Promise<void> {
   const { nodes, network, bucket, watch } = cluster

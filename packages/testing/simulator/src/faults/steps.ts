@@ -3,7 +3,7 @@ import type { BucketStep } from '../world/sim-bucket.ts'
 
 type Step = QueueStep | BucketStep
 
-/** Holds faults until a queue client or a bucket call next reaches a given step, and then triggers them. */
+/** Delays each fault until the next time a queue client or a bucket request reaches a given step. */
 export class Steps {
   readonly #waiting = new Map<Step, (nodeId: number) => void>()
 

@@ -136,7 +136,7 @@ const strikes: Record<FaultKind, (context: FaultContext) => boolean> = {
         if (replaced) {
           node.powerCut()
           void node.storage.replaceSpare()
-          // Set this again, because a wipe in the meantime may have reset the flag.
+          // Set the flag again, because it was reset if the disk has been wiped in the meantime.
           node.lostDir = true
         }
         // The log directory becomes usable again only after a restart.
@@ -207,7 +207,7 @@ function failDisk<Key extends keyof typeof diskFaultMs>(
   later(random.skewed(leastMs, mostMs), () => (storage.faults[key] = workingDisk()[key]))
 }
 
-/** The leaders of these topics are share coordinators, group coordinators or recipients of dead letters. */
+/** These topics are led by the share coordinators, the group coordinators and the brokers that receive dead letters. */
 const topicsBehindQueues = ['__share_group_state', '__share_group_state', '__consumer_offsets', queueTopics.deadLetters]
 
 /** Clients can still reach the node, so it keeps acting as leader until it learns that it was replaced. */
@@ -268,7 +268,9 @@ function withLossyNode(context: FaultContext, act: (node: SimNode) => void): boo
   return true
 }
 
-/** A replica on a failed disk is not electable. If one node may lose its disk, all other disks must survive. */
+/**
+ * A replica on a failed disk cannot be elected. If one node is allowed to lose its disk, all other disks must survive.
+ */
 function disksAtRisk({ cluster }: FaultContext): readonly SimNode[] {
   return cluster.lossyNode === undefined ? cluster.nodes : [cluster.lossyNode]
 }

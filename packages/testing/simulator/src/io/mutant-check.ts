@@ -6,7 +6,7 @@ import { type Mutant, MutantError } from '../mutants/mutant.ts'
 import { plant } from '../mutants/plant.ts'
 import { compiledCode, root } from './compiled-code.ts'
 
-/** Reports each mutant that cannot be applied, or that would fail immediately regardless of the tests. */
+/** Reports each mutant that cannot be applied or that would fail immediately in any test. */
 export function mutantProblems(mutants: readonly Mutant[]): string[] {
   const files = compiledCode()
   const problems: string[] = []

@@ -15,7 +15,7 @@ const SEED_MS_MAX = 30_000
 
 process.exitCode = await main()
 
-/** Tests the mutants and returns the exit code. If all mutants were tested, it also writes the reference page. */
+/** Tests the mutants and returns the exit code. A run that covers all mutants also writes the reference page. */
 async function main(): Promise<number> {
   const { values } = parseArgs({
     options: {

@@ -72,7 +72,7 @@ async function runJest(task: SuiteTask, directory: string): Promise<JestReport> 
   return JSON.parse(text) as JestReport
 }
 
-/** Tests run from source but import the compiled code, because mutants are written against the compiled code. */
+/** The tests are not compiled, but they import the compiled code, because mutants are applied to the compiled code. */
 function jestConfig({ suite, mutant }: SuiteTask): object {
   const packageDirectory = suite.slice(0, suite.indexOf('/test/'))
   const swc = { jsc: { parser: { syntax: 'typescript' }, target: 'es2023' }, module: { type: 'es6' } }

@@ -19,13 +19,13 @@ export interface Mutant {
   readonly queues?: true
   /** Set if the bug affects only tiered topics. Every seed then uses tiered storage. */
   readonly tier?: true
-  /** Set if the simulator rarely triggers the bug. If this is not set, the simulator must find the bug. */
+  /** Set if the simulator rarely triggers the bug. Otherwise, the simulator is required to find it. */
   readonly outside?: Outside
 }
 
 /** Describes a bug that must be caught by a test file instead of by the simulator. */
 interface Outside {
-  /** The test file that must fail when the bug is injected. The path is relative to the project root. */
+  /** The test file that must fail when the bug is injected. Its path is relative to the project root. */
   readonly suite: string
   /** One sentence that explains why the simulator rarely finds the bug. */
   readonly why: string

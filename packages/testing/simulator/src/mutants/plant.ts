@@ -13,7 +13,7 @@ interface Match {
   readonly end: number
   /** The innermost enclosing function. */
   readonly within: string
-  /** Maps the identifiers in the mutant's text to their names at this location. */
+  /** Maps each identifier in the mutant's text to the name that it has at this location in the source. */
   readonly names: ReadonlyMap<string, string>
   /** Number of identifiers whose name is unchanged. */
   readonly kept: number

@@ -10,13 +10,16 @@ const CLOCK_ERROR_SHARE = 1 / 2_000
 /** Uses a separate random generator, so that runs without queues are unaffected. */
 export const hasQueues = (seed: number): boolean => new SeededRandom(seed ^ 0x4254).chance(0.1)
 
-/** Replaces groups and transactions with share groups. Locks last a second or more, so the fault phase is longer. */
+/**
+ * Uses share groups instead of consumer groups and transactions. Locks last for a second or more, so the fault phase is
+ * longer.
+ */
 export function withQueues(draw: Draw, seed: number): Draw {
   const random = new SeededRandom(seed ^ 0x1191)
   const safetyMs = draw.safetyMs + 2_000
   return {
     ...draw,
-    // Most faults should hit groups that are already active, not groups whose state is still being created.
+    // Most faults should hit groups that are already active, rather than groups that are still being set up.
     warmUpMs: random.chance(0.8) ? 1_200 : 0,
     safetyMs,
     queues: drawQueues(random, safetyMs),

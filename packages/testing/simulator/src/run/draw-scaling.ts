@@ -5,11 +5,11 @@ import type { Draw } from './drawn.ts'
 
 /**
  * In some runs, a new broker starts during the fault phase. If the run has a client that reassigns partitions, that
- * client also uses the new broker. Otherwise an existing broker is drained, so that the balancer moves its partitions.
+ * client also uses the new broker. Otherwise, an existing broker is drained, and the balancer moves its partitions.
  */
 export function withScaling(draw: Draw, seed: number): Draw {
   const random = new SeededRandom(seed ^ 0x5ca1e)
-  // Share groups are configured before the faults start, which requires a response from every broker.
+  // Share groups are configured before the faults start. This step requires a response from every broker.
   if (draw.queues !== undefined) return draw
   if (!random.chance(draw.moves === undefined ? 0.05 : 0.25)) return draw
   const grown = {

@@ -32,11 +32,14 @@ export function drawRun(seed: number, { queues = false, tier = false }: DrawOpti
   return withScaling({ ...draw, faults, restores: drawRestores(seed, tier || hasTier(seed)) }, seed)
 }
 
-/** Replaces a run's faults with occasional process slowdowns. Each lasts long enough for other nodes to notice. */
+/**
+ * Replaces a run's faults with occasional process slowdowns. Each slowdown lasts long enough for other nodes to notice
+ * it.
+ */
 function withOnlySlowProcesses(draw: Draw, random: SeededRandom): Draw {
   const network = { ...draw.network, raftLoss: 0, raftDuplication: 0, raftReordering: 0 }
   const faults = new Map([['slow', random.between(20, 60)]] as const)
-  // With shorter timeouts, the controller would be right to fence slow brokers.
+  // With shorter timeouts, the controller would legitimately fence the slow brokers.
   const properties = [...draw.properties, 'broker.session.timeout.ms=9000', 'broker.heartbeat.interval.ms=300']
   return { ...draw, calm: true, network, faults, properties, safetyMs: 8_000, moves: undefined }
 }

@@ -10,7 +10,7 @@ export interface Distance {
 }
 
 export interface Draw extends WorkloadDraw {
-  /** The number of voters, all of which start at the beginning of the run. */
+  /** The number of voters. All of them start at the beginning of the run. */
   readonly nodeCount: number
   /** If set, an additional non-voting broker starts this long after the faults begin. */
   readonly addedAfterMs?: number

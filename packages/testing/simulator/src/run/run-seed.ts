@@ -173,7 +173,10 @@ class Run {
     await this.#await(() => cluster.watch.atEnd(), 'check of checkers')
   }
 
-  /** L3: every replica rejoins the ISR under load. If one is still out of sync after the load ends, L1 is violated. */
+  /**
+   * L3: every replica rejoins the ISR under load. If a replica is still out of sync after the load ends, that violates
+   * L1.
+   */
   async #healUnderLoad(): Promise<void> {
     const cluster = this.#cluster
     const writing = this.#workloads.filter((workload) => workload.stopAllButProducers !== undefined)

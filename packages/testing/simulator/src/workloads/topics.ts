@@ -9,7 +9,7 @@ import { checkCode, checkMetadataCodes } from './history/codes.ts'
 /** Segments are small enough to roll many times in a run. */
 const SEGMENT_BYTES_MIN = 4096
 const SEGMENT_BYTES_SPREAD = 12 * 1024
-/** With a codec other than 'producer', batches queue up while the broker recompresses them. */
+/** If the codec is not 'producer', batches queue up while the broker recompresses them. */
 const compressionTypes = ['producer', 'producer', 'gzip', 'lz4']
 /** The final check considers a topic lost after this many attempts. */
 const ATTEMPTS_MAX = 200
@@ -122,13 +122,16 @@ export class TopicsWorkload implements Workload {
     return wanted.map(({ name }) => name)
   }
 
-  /** Checks that every broker knows every topic that was created, and knows a leader for each partition. */
+  /**
+   * Checks that every broker knows about every topic that was created and has a leader for each partition in its
+   * metadata.
+   */
   async check(): Promise<void> {
     await Promise.all(this.#world.brokerIds.map((nodeId) => this.#checkBroker(nodeId)))
     this.#client.close()
   }
 
-  /** A broker that does not respond at all is reported by other checks. */
+  /** Other checks report a broker that does not respond at all. */
   #checkBroker(nodeId: number): Promise<void> {
     let attemptsLeft = ATTEMPTS_MAX
     let silencesLeft = SILENCES_MAX

@@ -39,7 +39,7 @@ export class ClientConnections {
     return connection
   }
 
-  /** Called when a process has exited. If the host is still running, it resets the process's connections. */
+  /** Called when a process has exited. If the host is still running, the process's connections are reset. */
   gone(process: SimProcess, hostRuns: boolean): void {
     if (this.#listeners.get(process.host)?.process === process) this.#listeners.delete(process.host)
     for (const connection of this.#connections) {
@@ -132,7 +132,7 @@ class Connection implements ClientConnection, Conversation {
     this.#over()
   }
 
-  /** The server responds to the requests that it has accepted, and then closes the connection. */
+  /** The server responds to the requests that it has already accepted and then closes the connection. */
   drain(): void {
     this.#draining = true
     this.#frames.length = 0

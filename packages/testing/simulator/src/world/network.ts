@@ -16,7 +16,10 @@ export interface NetworkProfile {
 
 interface Route {
   cut: boolean
-  /** How many times the route has been cut. A timer uses the count to check whether its own cut is still in effect. */
+  /**
+   * The number of times that the route has been cut. A timer uses this count to check whether the route has been cut
+   * again since the timer was set.
+   */
   cuts: number
   extraDelayMs: number
   /** The route's extra latency in the absence of faults, on top of the base latency. */
@@ -41,7 +44,10 @@ export class SimNetwork {
   readonly time: WorldTime
   readonly random: SeededRandom
   readonly #routes = new Map<number, Route>()
-  /** Stale DNS entries. The key is a connecting host and its target node. The value is the host that it reaches. */
+  /**
+   * Stale DNS entries. The key is a connecting host and the node that it wants to reach. The value is the host that it
+   * actually reaches.
+   */
   readonly staleNames = new Map<`${number}>${number}`, number>()
   readonly #pipes = new Set<Pipe>()
   readonly #conversations = new Set<Conversation>()
@@ -105,7 +111,10 @@ export class SimNetwork {
     this.#route(from, to).extraDelayMs = extraDelayMs
   }
 
-  /** When the keepalive of a connection that matches `concerned` times out, breaks it if `still()` returns true. */
+  /**
+   * Applies to the connections that match `concerned`. When a connection's keepalive times out, the connection is
+   * broken if `still()` returns true.
+   */
   afterKeepalive(concerned: (conversation: Conversation) => boolean, still = (): boolean => true): void {
     const present = [...this.#conversations].filter(concerned)
     for (const conversation of present) {
@@ -149,7 +158,7 @@ export class SimNetwork {
     this.time.plan({ delayMs: this.delayMs(from, to.host), process: to, label, run: deliver })
   }
 
-  /** Resends a message until it arrives. This models a TCP reset, which is sent in reply to every new packet. */
+  /** Resends a message until it arrives. This models TCP, which replies to every new packet with another reset. */
   carryEventually(from: number, to: SimProcess, message: Message): void {
     if (to.dead) return
     if (this.passes(from, to.host)) return this.carry(from, to, message)

@@ -87,7 +87,7 @@ export class PeerWorld {
     }
   }
 
-  /** Called when a process has exited. If the host is still running, it resets the process's connections. */
+  /** Called when a process has exited. If the host is still running, the process's connections are reset. */
   gone(process: SimProcess, hostRuns: boolean): void {
     if (this.#servers.get(process.host)?.process === process) this.#servers.delete(process.host)
     const isOwn = ({ near, far }: SimStream): boolean => near.process === process || far.process === process

@@ -10,8 +10,8 @@ import type { WorldTime } from './world-time.ts'
  * The faults that can affect a call:
  * - slow: the call takes seconds
  * - refused: the call fails immediately and has no effect
- * - unanswered: the call takes effect but fails
- * - late: the call fails and takes effect afterwards
+ * - unanswered: the call takes effect but returns an error
+ * - late: the call returns an error and takes effect afterwards
  * - twice: the call succeeds and takes effect again later
  * - away: the call fails after a delay and has no effect
  */
@@ -38,10 +38,10 @@ export interface SimBucketOptions {
   readonly onChange: (change: BucketChange) => void
 }
 
-/** The cluster's object store. A call that is in flight takes effect even if the calling process dies. */
+/** The cluster's object store. An in-flight request takes effect even if the process that sent it dies. */
 export class SimBucket {
   readonly objects = new Map<string, Buffer>()
-  /** For each bucket fault, the fraction of calls that it currently affects. */
+  /** The fraction of bucket requests that each fault currently affects. */
   readonly trouble = new Map<BucketFault, number>()
   onStep: (step: BucketStep, nodeId: number) => void = () => {}
   readonly #options: SimBucketOptions

@@ -89,7 +89,10 @@ export class SimDisk {
     this.fileSystem = memoryFileSystem({ content: await this.#contentOf([mainDir]) })
   }
 
-  /** Copies the disk while the node is down. Returns a function that restores the copy and can be called repeatedly. */
+  /**
+   * Copies the disk while the node is down. Returns a function that restores the copy. That function can be called more
+   * than once.
+   */
   async backUp(): Promise<() => void> {
     const content = await this.#contentOf([mainDir, spareDir])
     const restoreRaft = this.raft.backUp()
@@ -121,7 +124,7 @@ export class SimDisk {
     if (process.dead) await new Promise(() => {})
   }
 
-  /** Whether the disk has had a fault that justifies an exit of the process. */
+  /** True if the disk has had a fault that allows the process to exit. */
   get hasFailed(): boolean {
     return this.failures + this.shortages > 0
   }

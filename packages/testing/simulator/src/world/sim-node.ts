@@ -92,8 +92,8 @@ export class SimNode implements ObservedNode {
   }
 
   /**
-   * Acts as an operator after the faults have ended: starts a stopped node, and restarts a node whose disk has failed.
-   * Damaged logs and temporary shortages need no intervention.
+   * Does what an operator would do after the faults have ended. It starts the node if it is stopped, and restarts it if
+   * its disk has failed. Damaged logs and temporary resource shortages need no intervention.
    */
   operate(): void {
     if (this.#process !== undefined && this.storage.failures > 0) this.kill()
@@ -101,7 +101,7 @@ export class SimNode implements ObservedNode {
     this.boot()
   }
 
-  /** Starts a process without waiting for the outcome. */
+  /** Starts a process but does not wait for it to finish starting. */
   boot(): void {
     if (this.#process !== undefined) return
     this.incarnation++

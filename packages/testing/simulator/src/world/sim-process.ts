@@ -11,7 +11,10 @@ export interface ClockError {
 
 export const perfectClock = (): ClockError => ({ rate: 1, wallOffsetMs: 0 })
 
-/** A process whose code takes no simulated time. If it is frozen, its events wait. If it is dead, they never run. */
+/**
+ * A process whose code takes no simulated time. While the process is frozen, its events are delayed. If it is dead,
+ * they never run.
+ */
 export class SimProcess implements Clock, Scheduler, EventOwner {
   readonly name: string
   readonly host: number

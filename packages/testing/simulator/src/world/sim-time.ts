@@ -2,7 +2,7 @@ import { Violation } from '../types.ts'
 import { EventQueue, type SimEvent } from './event-queue.ts'
 import type { PlannedEvent, WorldTime } from './world-time.ts'
 
-/** If more events than this run at one instant, the simulation is assumed to be in an infinite loop. */
+/** If more than this many events run at the same instant, the simulation is assumed to be in an infinite loop. */
 const EVENTS_PER_MOMENT_MAX = 20_000
 /** After this many events, control returns to Node so that it can report unhandled rejections. */
 const EVENTS_PER_BURST = 200
@@ -16,7 +16,7 @@ export interface SimTimeOptions {
   readonly afterEvent: (event: SimEvent) => void
 }
 
-/** Simulated time. Only scheduled events run, and they run one at a time in order. */
+/** Simulated time. Only scheduled events run. They run in order, one at a time. */
 export class SimTime implements WorldTime {
   nowMs = 0
   /** Every simulation starts on 2026-01-01. */

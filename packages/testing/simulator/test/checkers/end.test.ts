@@ -9,7 +9,7 @@ import { brokerRecord, FakeLog, FakeNode, fakeCluster, partitionRecord, partitio
 
 const key = `${partitionZero.topicId} ${partitionZero.partition}`
 
-/** Three idle nodes with identical replicas of two batches. */
+/** Creates three idle nodes whose replicas contain the same two batches. */
 function atRest(state: object = {}): FakeNode[] {
   return [1, 2, 3].map((id) => {
     const node = new FakeNode(id)

@@ -198,7 +198,7 @@ function batch({ baseOffset, epoch, text }: { baseOffset: number; epoch: number;
   return buildRecordBatch({ records, baseOffset, leaderEpoch: epoch })
 }
 
-/** Applies records on a node as the entry at `index`, and notifies the checkers. */
+/** Applies the records on a node as the entry at `index`, and then notifies the checkers. */
 export function apply(checkers: readonly Checker[], node: FakeNode, index: number, records: MetadataRecord[]): void {
   const delta = node.image.replay(index, records)
   for (const checker of checkers) checker.applied?.(node, delta, node.image)

@@ -23,7 +23,7 @@ function scenario(): { nodes: FakeNode[]; checkers: [SameMetadata, PartitionStat
   return { nodes, checkers }
 }
 
-/** Applies the history on all nodes and returns the violated invariant. */
+/** Applies the history on all nodes and returns the invariant that was violated. */
 function history(...batches: MetadataRecord[][]): string {
   return brokenBy(() => {
     const { nodes, checkers } = scenario()

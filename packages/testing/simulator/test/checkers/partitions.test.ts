@@ -89,7 +89,7 @@ class Scenario {
     return this
   }
 
-  /** Makes node 1 the leader in epoch 0, and commits one batch on all replicas. */
+  /** Makes node 1 the leader in epoch 0 and commits one batch on all replicas. */
   committedOne(): this {
     return this.leads(1, 0)
       .logs([1, 2, 3], (log) => log.append(0, 'a'))

@@ -3,7 +3,7 @@ import type { Entry, RaftStatus } from 'raft-ts'
 import { QuorumChecker } from '../../src/checkers/quorum/quorum-checker.ts'
 import { brokenBy, entry, FakeNode, message } from './fakes.ts'
 
-/** Three quorum members. The checker observes each step. */
+/** A quorum of three members. The checker observes each step that they take. */
 class Scenario {
   readonly checker = new QuorumChecker()
   readonly nodes = [new FakeNode(1), new FakeNode(2), new FakeNode(3)]

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { allMutants } from '../../src/mutants/all-mutants.ts'
 
-/** CI matches the mutants against the code (`npm test -- mutants --check`), so a rename does not fail this test. */
+/** CI checks that the mutants match the code (`npm test -- mutants --check`), so a rename does not fail this test. */
 describe('the planted bugs', () => {
   test('there are many mutants, and each has a unique name', () => {
     expect(new Set(allMutants.map(({ name }) => name)).size).toBe(allMutants.length)

@@ -192,7 +192,7 @@ export class FullCluster {
     })
   }
 
-  /** A new transactional producer with an open transaction. */
+  /** Creates a transactional producer that has an open transaction. */
   async transaction(transactionalId: string): Promise<Producer> {
     const producer = await this.producer(transactionalId)
     await this.#until(`${transactionalId} has a transaction`, async () => {

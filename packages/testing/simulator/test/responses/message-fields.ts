@@ -59,7 +59,10 @@ export function placesIn(fields: readonly Field[], above: FieldPath = { path: ''
   })
 }
 
-/** Yields the path of every field that has a meaningful value. Ignores defaults, and a -1 or 0 that means "unknown". */
+/**
+ * Yields the path of every field that has a meaningful value. Default values do not count, and neither does a -1 or 0
+ * that means "unknown".
+ */
 export function* filledIn(fields: readonly Field[], message: Message, above = ''): Generator<string> {
   for (const field of fields) {
     const value = message[field.name]

@@ -5,9 +5,7 @@ import { SimCluster } from '../../src/world/sim-cluster.ts'
 import { perfectClock } from '../../src/world/sim-process.ts'
 import { Trace } from '../../src/world/trace.ts'
 
-/**
- * Starts a cluster that takes a long time to persist votes. Resolves with the term in which the cluster starts serving.
- */
+/** Starts a cluster that is slow to persist votes. Resolves with the term in which the cluster starts serving. */
 async function start(seed: number): Promise<number> {
   const cluster = new SimCluster({
     seed,

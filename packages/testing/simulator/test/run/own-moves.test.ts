@@ -14,7 +14,7 @@ const waitLimitMs = 240_000
 
 const isMoving = (stage: Stage): boolean => stage.cluster.active!.controller.image.reassignments.size > 0
 
-/** Each function returns whether the move of t-0 away from `source` has reached that step. */
+/** Each function returns true once the reassignment of t-0 from `source` has reached that step. */
 type Steps = Readonly<Record<string, (stage: Stage, source: BrokerId) => boolean>>
 
 const moveSteps: Steps = {
@@ -38,7 +38,7 @@ const victims: Readonly<Record<string, (stage: Stage, source: BrokerId) => numbe
 const casesOf = (steps: Steps) =>
   Object.keys(victims).flatMap((victim) => Object.keys(steps).map((step) => [victim, step] as const))
 
-/** Creates single-partition topics on brokers 1 to 3, and then adds a fourth broker. */
+/** Creates single-partition topics on brokers 1 to 3 and then adds a fourth broker. */
 async function threeAndOne(topics: readonly string[]): Promise<Stage> {
   const stage = await Stage.start({}, 4)
   stage.cluster.watch.watch([new MoveRules()])

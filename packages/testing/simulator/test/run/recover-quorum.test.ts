@@ -1,5 +1,5 @@
-// Tests quorum recovery from a lagging survivor while the other nodes are down. Those nodes later return with their old
-// disks.
+// Tests recovering the quorum from a single lagging node while the other nodes are down. Those nodes later return with
+// their old disks.
 import { BrokerId, silentLogger } from '@gregor/base'
 import { parseBrokerConfig } from '@gregor/config'
 import { planRecovery } from '@gregor/controller'
@@ -52,8 +52,8 @@ async function createOn(stage: Stage, name: string, brokerIds: number[]): Promis
 const stateOf = (stage: Stage, topic: string) => stage.node(2).controller.image.topicByName(topic)!.partitions[0]!
 
 /**
- * Node 1 dies. The other nodes then accept records and create a topic and a partition. Node 1 never learns about these
- * changes.
+ * Node 1 dies. The other nodes then accept new records, a new topic and a new partition. Node 1 never learns about
+ * these changes.
  */
 async function survivorBehind(): Promise<Stage> {
   const stage = await Stage.start({ 'min.insync.replicas': 2, 'auto.leader.rebalance.enable': 'false' }, 3)
@@ -112,7 +112,7 @@ test('the surviving node serves clients on its own if the other nodes never retu
   const stage = await survivorBehind()
   for (const id of [2, 3]) stage.cluster.node(id).kill()
   await recover(stage)
-  // Run the recovery again. An operator would do so if a crash had hidden the result of the first run.
+  // Run the recovery again, as an operator would if a crash had hidden the result of the first run.
   await recover(stage)
   stage.cluster.node(1).boot()
   await stage.until(() => stage.cluster.node(1).running?.readiness.ready === true, 15_000)

@@ -3,9 +3,7 @@ import { ErrorCode } from '@gregor/protocol'
 import type { SimNode } from '../../src/world/sim-node.ts'
 import { Stage } from '../support/stage.ts'
 
-/**
- * How much longer a full restart may take than the first start. Each measurement ends when a record is acknowledged.
- */
+/** How much longer a full restart may take than the first start. Both are measured until a record is acknowledged. */
 const laterMsMax = 300
 
 /** Starts the brokers together. Returns how long it takes until one of them acknowledges a record. */

@@ -87,7 +87,8 @@ describe('liveness', () => {
       await stage.pass(10_000)
       return stage.node().controller.image.topicByName('t')!.partitions[0]!.leaderEpoch
     }
-    // A fenced broker sends a heartbeat immediately and is unfenced again, so the test counts leader changes instead.
+    // A fenced broker immediately sends a heartbeat and is unfenced again, so the test counts leader changes instead of
+    // fencings.
     expect(await elections(1000)).toBe(0)
     expect(await elections(8000)).toBeGreaterThan(0)
   })

@@ -1,4 +1,4 @@
-// Uses complete nodes to test the path from a caller to the share coordinator and its log.
+// Uses complete nodes to test how a call reaches the share coordinator and its log.
 import { LeaderEpoch, PartitionIndex } from '@gregor/base'
 import { partitionFor, type SharePartitionKey, type ShareStates, type StateChange } from '@gregor/coordinator'
 import { ErrorCode } from '@gregor/protocol'

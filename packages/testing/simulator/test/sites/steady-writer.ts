@@ -20,7 +20,7 @@ const timeoutMs = 30_000
 
 /**
  * Writes at a fixed rate. Like librdkafka, the writer looks up the leader only after NOT_LEADER_OR_FOLLOWER or after a
- * connection closes. It sends the lookup to its current broker as long as the connection to that broker is open.
+ * connection closes. It sends the metadata request to its current broker if that connection is still open.
  */
 export class SteadyWriter {
   readonly acknowledged: { readonly atMs: number; readonly tookMs: number; readonly by: number }[] = []

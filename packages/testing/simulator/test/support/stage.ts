@@ -129,7 +129,7 @@ export class Stage {
     return (await this.files(topic)).filter((name) => name.endsWith('.log')).length
   }
 
-  /** Sets configs of a topic or a broker. An empty name means all brokers. */
+  /** Sets the configs of a topic or a broker. An empty name means all brokers. */
   async configure(name: string, configs: Readonly<Record<string, string>>, type = ConfigResourceType.broker as number) {
     const changes = Object.entries(configs).map(([key, value]) => ({ name: key, configOperation: 0, value }))
     const resources = [{ resourceType: type, resourceName: name, configs: changes }]

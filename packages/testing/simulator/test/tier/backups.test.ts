@@ -36,8 +36,8 @@ async function withMistake(nodes = 1, configs: Record<string, string> = shortLoc
   const stage = await startTiered({}, nodes)
   await stage.createTopic('t', configs, nodes)
   await write(stage, named('early', 3))
-  // This record is still on the brokers when the backup is taken. It is uploaded later, in the history that the restore
-  // discards.
+  // This record is still on the brokers when the backup is taken. It is uploaded after the backup, so the upload is
+  // part of the history that the restore discards.
   await write(stage, ['last'], 0)
   await stage.pass(1000)
   const restore = await backUp(stage)

@@ -1,4 +1,4 @@
-// Tests recovery after all replicas of a tiered partition are lost, so that only the bucket has the records.
+// Tests recovery after all replicas of a tiered partition have been lost and only the bucket still has the records.
 import { ErrorCode } from '@gregor/protocol'
 import { AlterPartitionReassignmentsApi } from '@gregor/protocol/messages/alter-partition-reassignments'
 import { ElectLeadersApi } from '@gregor/protocol/messages/elect-leaders'

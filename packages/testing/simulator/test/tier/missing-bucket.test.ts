@@ -5,7 +5,7 @@ import { bucketSettings } from '../../src/world/sim-bucket.ts'
 import type { Stage } from '../support/stage.ts'
 import { startTiered, tiered } from './tiered-stage.ts'
 
-/** Restarts a node that is not the active controller, and returns it. */
+/** Restarts a node that is not the active controller. Returns that node. */
 function restartWithoutBucket({ cluster }: Stage) {
   const node = cluster.nodes.find(({ running }) => running?.controller.isActive === false)!
   node.kill()

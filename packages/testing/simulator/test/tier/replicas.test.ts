@@ -1,4 +1,4 @@
-// Runs complete nodes to test which data the replicas of a tiered partition keep and replicate.
+// Runs complete nodes to test which data is kept and copied by the replicas of a tiered partition.
 import { ConfigResourceType } from '@gregor/config'
 import { ErrorCode } from '@gregor/protocol'
 import { AlterPartitionReassignmentsApi } from '@gregor/protocol/messages/alter-partition-reassignments'

@@ -140,7 +140,7 @@ export async function newProducer(stage: Stage, transactionalId: string | null):
   return { transactionalId, producerId, producerEpoch }
 }
 
-/** Writes a record with an old timestamp to `t`, and returns its offset. */
+/** Writes a record with an old timestamp to `t` and returns its offset. */
 export async function send(stage: Stage, { transactionalId, ...id }: Producer, baseSequence = 0): Promise<number> {
   const record = { timestamp: stage.cluster.clock.wallMs() - 2 * hour, key: null, value: Buffer.alloc(600) }
   const records = buildRecordBatch({ records: [record], ...id, baseSequence, transactional: transactionalId !== null })

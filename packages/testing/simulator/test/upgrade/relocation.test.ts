@@ -1,6 +1,6 @@
-// Tests the repair of a cluster in which the internal topics use Kafka's key placement but the brokers use masked
-// hashes to look up keys. test/interop/placement.test.ts tests the same repair with real Kafka and the second release.
-// That test uses one node and no faults.
+// Tests the repair of a cluster whose brokers look up keys with masked hashes, although the keys in its internal topics
+// are partitioned as in Kafka. test/interop/placement.test.ts tests the same repair with real Kafka and the second
+// release. That test uses one node and no faults.
 import { LeaderEpoch, type Random } from '@gregor/base'
 import { partitionFor } from '@gregor/coordinator'
 import { coordinatorVersion, finalizedLevel, internalTopics } from '@gregor/metadata'
@@ -19,7 +19,7 @@ import { Stage } from '../support/stage.ts'
  */
 const versions = {
   current: { ...coordinatorVersion },
-  // Kafka's placement, without a feature level in the metadata.
+  // This version assigns keys to partitions in the same way as Kafka. It writes no feature level to the metadata.
   kafka: { ...coordinatorVersion, firstLevel: 1 },
   // This version uses masked hashes. Its brokers do not advertise that they can relocate state.
   second: { ...coordinatorVersion, name: 'unknown.version' }

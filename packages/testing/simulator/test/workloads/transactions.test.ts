@@ -226,7 +226,10 @@ describe('the read_committed check (T6)', () => {
 })
 
 describe('the copy check (T8)', () => {
-  /** Creates one transaction per list. Each transaction copies the listed offsets from an input of three records. */
+  /**
+   * Creates one transaction per list. Each transaction copies the records at the listed offsets. The input has three
+   * records.
+   */
   const judge = (copies: readonly (readonly number[])[], committedOffset: number): void => {
     const scenario = new Scenario()
     const transaction = scenario.begin()

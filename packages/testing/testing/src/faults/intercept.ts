@@ -22,7 +22,7 @@ interface Call {
 
 type Response = Message | undefined
 
-/** Intercepts client requests to inject faults. Also holds requests back while the process is paused. */
+/** Intercepts client requests to inject faults. It also delays requests while the process is paused. */
 export function interceptWith(faults: readonly PlannedFault[], process: SimProcess): InterceptRequests {
   return (apis, image) =>
     new ApiRegistry(
@@ -95,7 +95,7 @@ async function injectIntoRequest(call: Call, fault: PlannedFault, next: Next): P
   }
 }
 
-/** Handles requests that may apply to topics without naming them. All such requests are read-only. */
+/** Handles requests that may affect topics that they do not name. All such requests are read-only. */
 async function injectIntoResponse(call: Call, fault: PlannedFault, next: Next): Promise<Response> {
   const { api, request, handler, context } = call
   const list = inResponses[api]!

@@ -23,7 +23,7 @@ export const inRequests: Partial<Record<ApiName, TopicList>> = {
   DescribeProducers: { topics: 'topics', partitions: 'partitionIndexes' }
 }
 
-/** These requests may apply to topics without naming them, for example to all topics or those in a fetch session. */
+/** These requests may affect topics that they do not name, such as all topics or the topics in a fetch session. */
 export const inResponses: Partial<Record<ApiName, TopicList>> = {
   Fetch: { topics: 'responses', partitions: 'partitions' },
   Metadata: { topics: 'topics' }
@@ -37,7 +37,10 @@ export function scopesOf(api: ApiName): { readonly topic: boolean; readonly part
   return { topic: list !== undefined, partition: list?.partitions !== undefined }
 }
 
-/** Splits a message in two: the selected topics and partitions, and everything else. An empty part is undefined. */
+/**
+ * Splits a message into two parts: the selected topics and partitions, and everything else. A part is undefined if it
+ * is empty.
+ */
 export function divide(
   message: Message,
   { topics, partitions }: TopicList,
@@ -55,7 +58,7 @@ export function divide(
   return { selected: part(true), others: part(false) }
 }
 
-/** Merges the responses to two parts of a request, by appending the lists in `added` to `main`. */
+/** Merges the responses to two parts of a request by appending the lists in `added` to `main`. */
 export function join(main: Message, added: Message): Message {
   const lists = Object.entries(added).filter(([, value]) => Array.isArray(value))
   const joined = lists.map(([name, value]) => [name, joinTopics(listOf(main[name]), listOf(value))])
@@ -91,7 +94,7 @@ function topicOf({ name, topic, topicId }: Message, image: MetadataImage): strin
   return named === '' ? (image.topics.get(TopicId(String(topicId)))?.name ?? '') : named
 }
 
-/** A partition is either an object or a plain index. */
+/** A partition is given either as an object or as a plain index. */
 function indexOf(partition: unknown): number {
   if (typeof partition === 'number') return partition
   const { index, partition: number, partitionIndex } = partition as Record<string, number | undefined>

@@ -6,7 +6,7 @@ import type { FileHandle, FileSystem } from '@gregor/base'
 import { nodeFileSystem, wrapFileSystem } from '@gregor/log'
 import type { SimDisk, SimProcess } from '@gregor/simulator/world'
 
-/** A directory for a cluster's logs. If it still exists when this process exits, it is removed then. */
+/** A directory for a cluster's logs. It is removed when this process exits, if it still exists. */
 export interface TemporaryDirectory {
   readonly path: string
   remove(): Promise<void>

@@ -70,7 +70,10 @@ export class AllHealed implements Checker {
     }
   }
 
-  /** Checks that a partition's directory is gone once the partition has moved away, whether or not its log is open. */
+  /**
+   * Checks that a partition's directory is gone after the partition has moved to another broker. It does not matter
+   * whether the log is open.
+   */
   async #checkDirectories({ id, disk }: ObservedNode, image: MetadataImage): Promise<void> {
     const replicas = new Set(Array.from(image.partitionsOf(BrokerId(id)), nameOf))
     for (const dir of await disk.list('/')) {

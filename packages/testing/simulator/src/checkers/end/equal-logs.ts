@@ -74,7 +74,9 @@ function compareBytes(name: string, left: ReadLog, right: ReadLog): void {
   throw new Violation('P10', `${name}: replicas differ at byte ${at}: ${what}`)
 }
 
-/** Brokers compact independently, so only batches that are still complete on both replicas can be compared. */
+/**
+ * Each broker compacts its logs independently, so compare only the batches that are still complete on both replicas.
+ */
 function compareShared(name: string, left: ReadLog, right: ReadLog): void {
   compareEnds(name, left, right)
   const batches = new Map(Array.from(batchesIn(left.records), (batch) => [identityOf(batch), batch]))
@@ -86,7 +88,7 @@ function compareShared(name: string, left: ReadLog, right: ReadLog): void {
   }
 }
 
-/** Each broker stamps a transaction marker with a delete horizon based on its own clock. */
+/** Each broker uses its own clock to set the delete horizon of a transaction marker. */
 const hasHorizon = (batch: Buffer): boolean => hasDeleteHorizon(attributesOf(batch))
 
 function compareEnds(name: string, left: ReadLog, right: ReadLog): void {

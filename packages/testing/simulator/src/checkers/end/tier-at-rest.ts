@@ -8,10 +8,13 @@ import { eventually } from './eventually.ts'
 /** A re-elected leader may learn its new epoch up to this long after the first node has learned it. */
 const HANDOVER_MS = 500
 
-/** O4: after the faults end, the bucket has every closed segment from the log start onward. O5: it has no older one. */
+/**
+ * O4: after the faults end, the bucket has every closed segment from the log start onward. O5: the bucket has no older
+ * segments.
+ */
 export class TierAtRest implements Checker {
   readonly #cluster: ObservedCluster
-  /** Maps the key of each existing object to the upload that created it. */
+  /** Maps each existing object's key to the upload that created the object. */
   readonly #arrivals = new Map<string, BucketChange>()
   /** Each partition's latest leader epoch, and the earliest time at which any node knew that epoch. */
   readonly #leaderships = new Map<string, { readonly epoch: number; readonly sinceMs: number }>()
@@ -60,7 +63,10 @@ export class TierAtRest implements Checker {
       throw new Violation('O5', `${name} starts at ${log.logStartOffset}, but the bucket still has ${left.key}`)
   }
 
-  /** A leader finds unknown objects only when it lists the bucket, after 15 minutes. No run lasts that long. */
+  /**
+   * A leader does not find unknown objects until it lists the bucket, which it does after 15 minutes. No run lasts that
+   * long.
+   */
   #isKnown(objectKey: string, partitionKey: string, leaderId: number): boolean {
     const { nodeId, sentMs, arrivedMs, isLate } = this.#arrivals.get(objectKey)!
     const sinceMs = this.#leaderships.get(partitionKey)?.sinceMs ?? 0

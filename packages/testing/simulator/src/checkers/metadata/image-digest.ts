@@ -60,7 +60,7 @@ export class ImageDigest {
   }
 
   #put(key: string, digest: number): void {
-    // Keys are mixed into the hash, so that swapping the states of two parts changes the sum.
+    // Keys are mixed into the hash, so that the sum changes if two parts swap their states.
     const part = digest === 0 ? 0 : digestOfText(key, digest)
     this.#sum = (this.#sum + part - (this.#parts.get(key) ?? 0) + 2 ** 32) % 2 ** 32
     if (part === 0) this.#parts.delete(key)

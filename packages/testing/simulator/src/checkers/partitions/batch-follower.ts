@@ -17,8 +17,8 @@ import type { Batch, HostedLog, LogPosition } from './history.ts'
 import type { PartitionRule } from './rule.ts'
 
 /**
- * Tracks batches as each replica appends, truncates and commits them, in order to check the BatchIdentity rules.
- * Compacted topics are excluded, because a follower may receive different batches than the leader originally had.
+ * Checks the BatchIdentity rules by tracking batches as each replica appends, truncates and commits them. Compacted
+ * topics are excluded, because a follower may receive different batches than the leader originally had.
  */
 export class BatchFollower implements PartitionRule {
   readonly #identity: BatchIdentity

@@ -31,7 +31,7 @@ export class BatchIdentity {
     const { history } = hosted
     if (!history.strict || batch.baseOffset < history.logStart) return
     if (history.committed.get(batch.baseOffset) !== batch.epoch) return
-    // If a follower needs records that are no longer on its leader, it restarts its log after the tiered data.
+    // If a follower needs records that are no longer on its leader, it restarts its log at the end of the tiered data.
     const mayLead = [...history.state.isr, ...history.state.elr].some((broker) => broker === hosted.node.id)
     if (history.uploaded.has(batch.baseOffset) && hosted.logEnd === hosted.logStart && !mayLead) return
     const gone = `the batch at ${batch.baseOffset} of epoch ${batch.epoch}, which is committed`
@@ -52,7 +52,7 @@ export class BatchIdentity {
     if (batch.baseOffset >= (exposure.lastBatch?.baseOffset ?? 0)) exposure.lastBatch = batch
   }
 
-  /** Called when a follower considers the batch committed. */
+  /** Called when a follower considers the batch to be committed. */
   believed(hosted: HostedLog, batch: Batch): void {
     const { history } = hosted
     const committed = history.committed.get(batch.baseOffset)

@@ -3,8 +3,9 @@ import { type HostedLog, type LogPosition, mayHaveBeenRecreated, type PartitionH
 import type { PartitionRule } from './rule.ts'
 
 /**
- * P5: a leader's high watermark advances only while enough replicas are in sync. It never passes the offset that the
- * whole maximal ISR has flushed. P6: every ISR or ELR member has all committed records from the moment it joins.
+ * P5: a leader's high watermark advances only while enough replicas are in sync. It never passes the offset that every
+ * member of the maximal ISR has flushed. P6: every ISR or ELR member has all committed records from the moment it
+ * joins.
  */
 export class CommittedIsDurable implements PartitionRule {
   readonly #cluster: ObservedCluster
@@ -33,7 +34,7 @@ export class CommittedIsDurable implements PartitionRule {
       throw new Violation('P5', `${whereOf(hosted)}: the high watermark moved to ${highWatermark} ${members}`)
     }
     if (!history.strict) return
-    // A leader keeps relying on the data that a removed replica has flushed, until the leader learns of the removal.
+    // Until a leader learns that a replica was removed, it keeps relying on the data that this replica has flushed.
     const isStale = leaderEpoch < history.state.leaderEpoch
     const mayBeGone = (member: number): boolean => isStale && mayHaveBeenRecreated(this.#cluster.node(member), history)
     const holders = led.maximalIsr.filter((member) => !mayBeGone(member))

@@ -18,7 +18,7 @@ export class Histories {
     return this.#histories.get(key)
   }
 
-  /** Records the metadata that a process had already applied when it started. */
+  /** Stores the metadata that a process had already applied when it started. */
   noteImage(image: MetadataImage): void {
     if (image.appliedIndex <= this.#index) return
     this.#index = image.appliedIndex
@@ -77,7 +77,7 @@ function noteLeader({ leaders }: PartitionHistory, { leaderEpoch, leader }: Part
   if (!leaders.has(leaderEpoch)) leaders.set(leaderEpoch, leader)
 }
 
-/** Records whether the topic's config permits data loss. */
+/** Notes whether the topic's config permits data loss. */
 function noteConfig(history: PartitionHistory, image: MetadataImage): void {
   const topic = image.configOverrides(ConfigResourceType.topic, history.state.topic)
   const brokers = image.configOverrides(ConfigResourceType.broker, '')

@@ -13,9 +13,9 @@ export interface Batch {
   readonly transaction?: { readonly producerId: number; readonly ends: boolean } | undefined
 }
 
-/** The known state of one node's replica on one disk. This state survives process restarts. */
+/** The known state of one node's replica on one disk. It is kept across process restarts. */
 export interface Copy {
-  /** Identifies the disk by the number of times that the node's disk had been wiped before. */
+  /** The number of times that the node's disk has been wiped. This number identifies the disk. */
   readonly wipes: number
   /** All records below this offset were made durable on this replica and have not been truncated since. */
   durable: number
@@ -54,7 +54,10 @@ export interface PartitionHistory {
   readonly uploaded: Map<number, Batch>
   /** Nodes that were once removed from the replica set. If such a node is added again, its log starts empty. */
   readonly left: Set<number>
-  /** True if committed records must survive, because the topic never allowed unclean elections or unflushed acks. */
+  /**
+   * True if the topic has never allowed unclean elections or acks before a flush. In that case, committed records must
+   * survive.
+   */
   strict: boolean
 }
 
@@ -74,17 +77,19 @@ export interface HostedLog {
   leaderEpoch: number
   /** The log end offset at the start of the leader epoch. */
   epochStart: number
-  /** Whether the replica is the leader and has established its high watermark. */
+  /** True if the replica is the leader and has established its high watermark. */
   serves: boolean
-  /** True if the node's metadata changed during this event. The leader may then have acted on an older view. */
+  /**
+   * True if the node's metadata changed during this event. In that case, the leader may have acted on older metadata.
+   */
   learned: boolean
 }
 
 export type LogPosition = Readonly<Pick<HostedLog, 'logStart' | 'localStart' | 'highWatermark' | 'flushed' | 'logEnd'>>
 
 /**
- * Whether a node may legitimately have lost its replica. The cause must be a damaged log, a failed log directory or a
- * reassignment. In addition, the controller must no longer consider the replica electable.
+ * Returns true if a node may legitimately have lost its replica. The cause must be a damaged log, a failed log
+ * directory or a reassignment. In addition, the controller must no longer consider the replica eligible for leadership.
  */
 export function mayHaveBeenRecreated(
   { id, damaged, lostDir }: ObservedNode,
@@ -93,7 +98,7 @@ export function mayHaveBeenRecreated(
   return (damaged || lostDir || left.has(id)) && ![...state.isr, ...state.elr].some((broker) => broker === id)
 }
 
-/** Considers the leaders before `leaderEpoch`, and returns the entry of the one that exposed the highest end offset. */
+/** Among the leaders before `leaderEpoch`, finds the one that exposed the highest end offset and returns its entry. */
 export function exposedBefore({ exposures }: PartitionHistory, leaderEpoch: number): Exposure | undefined {
   let most: Exposure | undefined
   for (const exposure of exposures.values()) {

@@ -4,8 +4,8 @@ import type { PartitionRule } from './rule.ts'
 
 /**
  * P7: the winner of a clean election has every record that any earlier leader exposed as committed. P12: the high
- * watermark never decreases within a leader epoch, and a leader never serves less than its predecessors did. P14: a
- * leader steps down in the same event in which it learns of its successor.
+ * watermark never decreases within a leader epoch, and a leader never serves fewer records than its predecessors did.
+ * P14: a leader steps down in the same event in which it learns that it has been replaced.
  */
 export class LeaderCompleteness implements PartitionRule {
   leads(hosted: HostedLog): void {

@@ -1,11 +1,13 @@
 import type { TierObject } from '@gregor/tier/core/object-keys'
 import type { HostedLog, LogPosition, PartitionHistory } from './history.ts'
 
-/** One partition invariant. Logs are observed after each event on their node. */
+/** An invariant of a partition. The rule observes a node's logs after each event on that node. */
 export interface PartitionRule {
   /** Called when a process opens a log. `left` is the state that an earlier process left on this disk, if any. */
   opened?(hosted: HostedLog, left: { readonly durable: number; readonly logStart: number } | undefined): void
-  /** Called when the log's offsets have changed since the last observation. The replica state is already updated. */
+  /**
+   * Called when the log's offsets have changed since the last observation. The replica state has already been updated.
+   */
   moved?(hosted: HostedLog, before: LogPosition): void
   /** Called when the node becomes leader, in `hosted.leaderEpoch`. */
   leads?(hosted: HostedLog): void

@@ -8,7 +8,7 @@ import type { PartitionRule } from './rule.ts'
 
 /**
  * O1: a replica may be missing records only if the bucket has them. O2: the bucket contains only committed records. O3:
- * the bucket never loses records that are part of an electable replica's log.
+ * the bucket never loses records that belong to the log of a replica that could be elected leader.
  */
 export class TierSafety implements PartitionRule {
   readonly #cluster: ObservedCluster
@@ -51,7 +51,8 @@ export class TierSafety implements PartitionRule {
     for (const member of [...history.state.isr, ...history.state.elr]) {
       const copy = history.copies.get(member)
       if (copy?.wipes !== this.#cluster.node(member).wipes || copy.logStart >= object.endOffset) continue
-      // Skip the replica if other objects have the records, or if its log was recreated (it will then leave the ISR).
+      // Skip the replica if other objects contain the records. Also skip it if its log was recreated, because it is
+      // about to leave the ISR.
       if (copy.logEnd === 0 || coveredFrom(history.objects.values(), copy.logStart) >= object.endOffset) continue
       const needs = `node ${member} may become leader, and its log starts at ${copy.logStart}`
       throw new Violation('O3', `${nameOf(history, object)} was deleted, but ${needs}`)

@@ -6,10 +6,10 @@ import type { Member, QuorumRule } from './rule.ts'
  * R7: an entry that a member has acknowledged is on that member's disk. A leader advances the commit index only to an
  * entry from its own term, and only if that entry is on a majority of disks (Raft §5.4.2).
  *
- * An acknowledgement may carry an older term than the one on disk. The entry may then have been overwritten by a later
- * leader's entry in the same disk write. This is equivalent to sending the acknowledgement earlier, because the member
- * had the entry in its log when it voted or learned of the later leader. Any majority that acknowledged the entry
- * therefore still intersects every later majority.
+ * An acknowledgement may carry an older term than the one on disk. In that case, a later leader's entry may have
+ * overwritten the acknowledged entry in the same disk write. This is equivalent to sending the acknowledgement earlier,
+ * because the member had the entry in its log when it voted or learned of the later leader. As a result, any majority
+ * that acknowledged the entry still intersects every later majority.
  */
 export class CommitOnMajority implements QuorumRule {
   readonly #members: ReadonlyMap<number, Member>
@@ -39,7 +39,7 @@ export class CommitOnMajority implements QuorumRule {
     if (led && sameMembers(now.confState, before.confState)) this.#checkCommit(member, now)
   }
 
-  /** A leader announces a commit before the checker can observe that commit, so the entry's term is checked here. */
+  /** A leader announces a commit before the checker can observe it, so check the entry's term at this point. */
   #checkAnnounced({ node, log }: Member, { commit, term }: { readonly commit: number; readonly term: number }): void {
     const isNew = commit > Math.max(this.#reported, this.#committed)
     this.#reported = Math.max(this.#reported, commit)

@@ -3,12 +3,12 @@ import { Violation } from '../../types.ts'
 import type { Member, QuorumRule, Written } from './rule.ts'
 
 /**
- * R4: each committed entry is in the log of every later term's leader (Raft §5.4). R5: no two members commit or apply
- * different entries at the same index.
+ * R4: each committed entry is in the logs of the leaders of all later terms (Raft §5.4). R5: no two members commit or
+ * apply different entries at the same index.
  */
 export class CommittedEntries implements QuorumRule {
   readonly #terms = new Map<number, number>()
-  /** Maps each term to the highest commit index that any member knew in that term. */
+  /** Maps each term to the highest commit index that any member had in that term. */
   readonly #endByTerm = new Map<number, number>()
   /** The index up to which each member's committed entries have been compared. */
   readonly #compared = new WeakMap<Member['log'], number>()

@@ -3,8 +3,8 @@ import { Violation } from '../../types.ts'
 import type { Member, QuorumRule } from './rule.ts'
 
 /**
- * R1: there is at most one leader per term (Raft §5.2). R11: a restarted member never leads again in the same term,
- * because it has lost its state as leader. Any member that sends leader messages is considered a leader.
+ * R1: there is at most one leader per term (Raft §5.2). R11: a member that has restarted never resumes leadership in
+ * the same term, because it has lost its leader state. Any member that sends leader messages is considered a leader.
  */
 export class OneLeaderPerTerm implements QuorumRule {
   readonly #leaders = new Map<number, { readonly id: number; readonly incarnation: number }>()

@@ -8,7 +8,7 @@ export interface Member {
   readonly node: ObservedNode
   /** The log on the member's disk. It is replaced after a wipe. */
   readonly log: StoredLog
-  /** Identifies the log by counting the logs that the node has lost, whether or not it also lost its disk. */
+  /** The number of logs that the node has lost, with or without its disk. This number identifies the current log. */
   readonly wipes: number
   readonly incarnation: number
   /** The status when this process was last observed, or undefined if it has not been observed yet. */
@@ -20,7 +20,7 @@ export interface Written {
   readonly removed: readonly StoredEntry[]
 }
 
-/** One quorum invariant. Members are observed after each event in which they were active. */
+/** An invariant of the quorum. The rule observes a member after each event in which that member was active. */
 export interface QuorumRule {
   observed?(member: Member, now: RaftStatus, before: RaftStatus | undefined): void
   sent?(member: Member, message: RaftMessage): void

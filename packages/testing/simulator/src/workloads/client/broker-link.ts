@@ -86,7 +86,10 @@ export class BrokerLink {
     for (const { fail } of lost.values()) fail()
   }
 
-  /** One timer covers all requests. It checks all deadlines, and is then reset to the earliest remaining one. */
+  /**
+   * One timer covers all requests. When it fires, it checks all deadlines and is then set to the earliest remaining
+   * one.
+   */
   #watch(delayMs: number): void {
     this.#timer ??= this.#world.scheduler.after(delayMs, () => {
       this.#timer = undefined

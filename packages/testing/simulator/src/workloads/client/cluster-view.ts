@@ -37,7 +37,7 @@ export class ClusterView {
     }
   }
 
-  /** Stores the leader that an error response (KIP-951) or a metadata response reported. */
+  /** Stores the leader that was reported in an error response (KIP-951) or a metadata response. */
   hint(topic: string, partition: number, reported: Leadership): void {
     const known = this.leadership(topic, partition)
     if (known !== undefined && known.leaderEpoch > reported.leaderEpoch) return

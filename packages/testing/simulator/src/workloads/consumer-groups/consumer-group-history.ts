@@ -36,7 +36,10 @@ export class ConsumerGroupHistory {
     return this.#commits.get(partition)!
   }
 
-  /** C1: a joining member's epoch is at least the highest one seen before its request. A new member's is higher. */
+  /**
+   * C1: a joining member's epoch is at least as high as every epoch that was seen before its request. A new member's
+   * epoch must be strictly higher.
+   */
   joined(who: string, options: { readonly epoch: number; readonly before: number; readonly isNew: boolean }): void {
     const { epoch, before, isNew } = options
     if (epoch > before || (epoch === before && !isNew)) return this.hasEpoch(epoch)
@@ -49,8 +52,8 @@ export class ConsumerGroupHistory {
 
   /**
    * C2: within an epoch, each partition has one owner. A partition is never assigned while another member still owns
-   * it, unless the coordinator may have removed that member. For a static member, `owner` is the instance id, because
-   * the member's successors take over under that id.
+   * it, unless the coordinator may have removed that member. For a static member, `owner` is the instance id, because a
+   * member that replaces it uses the same instance id.
    */
   assigned(
     holder: Holder,

@@ -114,7 +114,10 @@ export class ConsumerGroupsWorkload implements Workload {
     }
   }
 
-  /** C5: new members form a stable group in time, and every partition is assigned. The members then leave. */
+  /**
+   * Checks C5: new members must form a stable group in time, and every partition must be assigned. The members leave
+   * after the check.
+   */
   async #checkStable(process: ClientProcess, coordinator: CoordinatorLink): Promise<void> {
     const limitMs = Math.max(this.#settings.sessionTimeoutMs, this.#rebalanceTimeoutMs) + GRACE_MS
     const deadlineMs = process.nowMs + limitMs

@@ -103,7 +103,7 @@ export class ConsumerMember implements Holder {
     this.process.die()
   }
 
-  /** Leaves the group cleanly, and then calls `done`. */
+  /** Leaves the group cleanly and then calls `done`. */
   retire(done: () => void): void {
     this.#onLeft = done
   }
@@ -154,7 +154,8 @@ export class ConsumerMember implements Holder {
     this.#intervalMs = response.heartbeatIntervalMs
     this.#sendsAllFields = false
     this.#sendsOwned = false
-    // If the next response revokes partitions but is lost, the member is safe only until the rebalance timeout.
+    // If the next response revokes partitions but is lost, the member is guaranteed to stay in the group only until the
+    // rebalance timeout.
     const leaseMs = Math.min(this.#options.sessionTimeoutMs, rebalanceTimeoutMs) * SESSION_SHARE
     this.lease = { nodeId, untilMs: sentMs + leaseMs }
     this.#takeEpoch(response, { joins, before, isNew })

@@ -70,7 +70,10 @@ export async function commitAs(
   return errorCode
 }
 
-/** Fetches and verifies a committed offset, by default as a non-member. `isFinal` is set after the faults end. */
+/**
+ * Fetches and verifies a committed offset. By default, the request is sent without a member id. `isFinal` is set after
+ * the faults end.
+ */
 export async function readAs(
   { process, coordinator, history }: OffsetsContext,
   options: { readonly identity?: MemberIdentity; readonly partition: string; readonly isFinal?: boolean }

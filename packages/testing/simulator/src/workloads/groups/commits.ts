@@ -19,7 +19,8 @@ export interface CommitSnapshot {
 
 /**
  * One group's commits for one partition. Each commit has a unique offset. Commits take effect in order of generation,
- * and then in order of sending. A commit that got no response may still take effect until its generation ends.
+ * and within a generation in the order they were sent. A commit that got no response may still take effect until its
+ * generation ends.
  */
 export class Commits {
   readonly #name: string
@@ -50,15 +51,17 @@ export class Commits {
   }
 
   /**
-   * Checks an offset that the coordinator returned (-1 means none), and returns whether it was stale. A deposed
-   * coordinator may return a stale offset, but never one that is older than the last commit that it acknowledged. Once
-   * an offset has been read, it counts as acknowledged, because clients must never see a commit that can still be lost.
+   * Checks an offset that the coordinator returned (-1 means none). Returns true if the offset was stale. A deposed
+   * coordinator may return a stale offset, but that offset must not be older than the last commit that the same
+   * coordinator acknowledged. Once an offset has been read, it counts as acknowledged, because clients must never see a
+   * commit that can still be lost.
    */
   read(snapshot: CommitSnapshot, offset: number): 'current' | 'stale' {
     if (!this.#mayBe(offset, snapshot.there)) throw this.#regress(offset, snapshot.there)
     if (!this.#mayBe(offset, snapshot.anywhere)) return 'stale'
     const attempt = this.#attempts[offset - 1]
-    // A delayed commit can overwrite a newer one. If it is read back, the acknowledged position must not decrease.
+    // A delayed commit can overwrite a newer one. Reading the delayed commit back must not lower the acknowledged
+    // position.
     if (attempt !== undefined && !this.#isBeforeLast(attempt)) this.acknowledged(attempt, snapshot.nodeId)
     return 'current'
   }

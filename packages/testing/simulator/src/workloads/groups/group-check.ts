@@ -31,7 +31,10 @@ function readWithRetries(client: GroupClient, history: GroupHistory, partition: 
   })
 }
 
-/** C5: checks that new members form a stable group in time and own every partition. The members then leave. */
+/**
+ * Checks C5: new members must form a stable group in time, and every partition must be assigned to one of them. The
+ * members leave after the check.
+ */
 export function checkStable(
   world: ClientWorld,
   history: GroupHistory,

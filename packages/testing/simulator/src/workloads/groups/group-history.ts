@@ -23,14 +23,15 @@ export class GroupHistory {
     return this.#commits.get(partition)!
   }
 
-  /** The highest generation whose assignment is known to be stored. */
+  /** Returns the highest generation for which the coordinator is known to have stored the assignment. */
   get highestGeneration(): number {
     return this.#highest
   }
 
   /**
-   * C1: call this when the leader's SyncGroup for a generation succeeds on the first attempt. The assignment was stored
-   * after that of generation `before`, so `generation` must be higher than `before`.
+   * Checks C1. Call this when the leader's SyncGroup request for a generation succeeds on the first attempt. The
+   * coordinator stored this assignment after the assignment of generation `before`, so `generation` must be higher than
+   * `before`.
    */
   stored(generation: number, options: { readonly leader: string; readonly before: number }): void {
     const { leader, before } = options

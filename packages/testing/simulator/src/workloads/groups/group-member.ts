@@ -34,7 +34,7 @@ export class GroupMember {
   readonly #client: GroupClient
   readonly #joinVersion: number
   #memberId = ''
-  /** The member id of this static member's previous process. Set once the current process has replaced that process. */
+  /** The member id of this static member's previous process. It is set after the current process has taken over. */
   #zombieId = ''
   #generation = -1
   #owned: readonly string[] = []
@@ -70,13 +70,13 @@ export class GroupMember {
     this.#find()
   }
 
-  /** Stops as if the process had been killed, but first waits for any in-flight commit. */
+  /** Waits for any in-flight commit and then stops as if the process had been killed. */
   stop(): void {
     this.#running = false
     if (!this.#committing) this.#client.die()
   }
 
-  /** Leaves the group cleanly, and then calls `done`. */
+  /** Leaves the group cleanly and then calls `done`. */
   retire(done: () => void): void {
     this.#onLeft = done
   }

@@ -29,8 +29,8 @@ export function createGroupsWorkload(worldOf: WorldOf, shape: WorkloadShape): Wo
       })
     })
   const members = create('member', true)
-  // The group waits twice for a dead static member. It first waits in the join phase. It then waits until the member's
-  // SyncGroup arrives or the member's session expires.
+  // The group waits for a dead static member twice. The first wait is in the join phase. The second lasts until the
+  // member's SyncGroup request arrives or its session expires.
   const settleMs = rebalanceTimeoutMs + (isStatic ? sessionTimeoutMs : 0)
   return {
     name: 'groups',

@@ -55,8 +55,9 @@ function* batchesOf(history: PartitionHistory, { start, end }: FinalRange): Gene
 
 /**
  * T1: for each producer id and epoch, the sequence numbers start at 0 and have no gaps. T2: a producer id's epoch never
- * decreases. Sequences may start above 0 if an earlier batch was never acknowledged, because a restarted leader accepts
- * any sequence from an unknown producer (KIP-360). They may also start above 0 if earlier batches were deleted.
+ * decreases. Sequence numbers may start above 0 if an earlier batch was never acknowledged, because a restarted leader
+ * accepts any sequence number from an unknown producer (KIP-360). They may also start above 0 if earlier batches were
+ * deleted.
  */
 function checkSequences(history: PartitionHistory, batches: readonly ServedBatch[], { start }: FinalRange): void {
   const last = new Map<number, { readonly epoch: number; readonly next: number }>()
@@ -86,7 +87,7 @@ function hasUnanswered(history: PartitionHistory, { producer, number }: Send): b
 
 /**
  * T1: an idempotent producer's batches appear in the order in which they were created. The exception is an abandoned
- * batch, which may still be in flight when the producer continues with a new id. A new id does not fence the old id.
+ * batch, which may still be in flight when the producer switches to a new id. A new id does not fence the old id.
  */
 function checkOrder(history: PartitionHistory, batches: readonly ServedBatch[]): void {
   const last = new Map<string, number>()

@@ -21,7 +21,7 @@ export class LogHistory {
     return this.#byName.get(`${topic}-${index}`)
   }
 
-  /** Records a newly assigned producer id, and checks that it has not been assigned before. */
+  /** Stores a newly assigned producer id and checks that it has not been assigned before. */
   gotProducerId(producerId: number, producer: string): void {
     const before = this.#producerIds.get(producerId)
     if (producerId < 0 || before !== undefined) {

@@ -6,7 +6,10 @@ interface Acked {
   readonly end: number
 }
 
-/** A case in which a leader reported an end offset below an offset that was acknowledged before the request. */
+/**
+ * Describes a response in which a leader's end offset was lower than an offset that had been acknowledged before the
+ * request.
+ */
 interface Shortfall extends Claim {
   readonly missing: readonly Acked[]
 }
@@ -17,7 +20,7 @@ export interface Claim {
   readonly who: string
 }
 
-/** The facts that were known when a client requested a partition's end offset. */
+/** What was known at the time that a client requested a partition's end offset. */
 export interface EndOffsetQuery {
   readonly acked: number
   readonly ackedEnd: number
@@ -27,7 +30,8 @@ export interface EndOffsetQuery {
 /**
  * Checks the end offsets that leaders report for one partition (P12). The end offset never decreases within a leader
  * epoch. A deposed leader may report a stale offset. However, once a record is acknowledged in an epoch, the end offset
- * must cover that record in that epoch and all later ones. A record's epoch is known only after the record is read.
+ * must be past that record in that epoch and all later ones. A record's epoch is not known until the record has been
+ * read.
  */
 export class OffsetClaims {
   readonly #name: string
@@ -45,7 +49,10 @@ export class OffsetClaims {
     return this.#shortfalls.length
   }
 
-  /** Records a batch that was acknowledged with acks=all without a retry, and so in the epoch that appended it. */
+  /**
+   * Notes a batch that was acknowledged with acks=all on its first attempt. Such a batch was acknowledged in the same
+   * epoch in which it was appended.
+   */
   acknowledged(send: Send, end: number): void {
     this.#acked.push({ send, end })
     this.#ackedEnd = Math.max(this.#ackedEnd, end)
@@ -64,7 +71,7 @@ export class OffsetClaims {
     this.#shortfalls.push({ leaderEpoch, claimed, who, missing })
   }
 
-  /** Records a leader's high watermark. A new leader may initially report a lower value than its predecessor did. */
+  /** Stores a leader's high watermark. A new leader may initially report a lower value than its predecessor did. */
   highWatermark(query: EndOffsetQuery, { leaderEpoch, claimed, who }: Claim): void {
     const before = query.ends.get(leaderEpoch) ?? 0
     if (claimed < before) {
@@ -74,7 +81,9 @@ export class OffsetClaims {
     this.#ends.set(leaderEpoch, Math.max(claimed, this.#ends.get(leaderEpoch) ?? 0))
   }
 
-  /** Call this after everything has been read. `epochOf` returns the leader epoch in which a send was appended. */
+  /**
+   * Call this after all records have been read. `epochOf` returns the leader epoch in which a sent batch was appended.
+   */
   check(epochOf: (send: Send) => number | undefined): void {
     for (const { leaderEpoch, claimed, who, missing } of this.#shortfalls) {
       for (const { send, end } of missing) {

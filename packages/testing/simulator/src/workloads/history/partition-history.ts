@@ -25,7 +25,10 @@ export class PartitionHistory {
   readonly name: string
   readonly #sends = new Sends()
   readonly #served = new Map<number, ServedBatch>()
-  /** Maps each offset to the batch that was consumed or acknowledged (acks=all) there. An entry never changes. */
+  /**
+   * Maps each offset to the batch that was consumed at that offset or acknowledged there with acks=all. An entry never
+   * changes.
+   */
   readonly #owners = new Map<number, Send>()
   /** Maps the last offset of each served batch to its base offset. */
   readonly #bases = new Map<number, number>()
@@ -92,7 +95,7 @@ export class PartitionHistory {
   }
 
   /**
-   * Checks the records that a fetch from `fetchOffset` returned, and returns the next offset to fetch. Batches must be
+   * Checks the records that were fetched from `fetchOffset`. Returns the next offset to fetch. Batches must be
    * contiguous, because these topics are not compacted and have no control records.
    */
   take(records: Buffer, options: { readonly fetchOffset: number; readonly highWatermark: number }): number {
@@ -155,13 +158,17 @@ export class PartitionHistory {
 
   /**
    * Returns the offsets of a batch, except those that may have been deleted. A replica that restarted its log after
-   * those offsets has no state for the producer. It therefore appends an unacknowledged batch again on a retry.
+   * those offsets has no state for the producer. If the producer retries an unacknowledged batch, that replica appends
+   * it again.
    */
   #offsetsLeft({ places, recordCount }: Send): readonly number[] {
     return places.filter((place) => place + recordCount > this.deletions.most)
   }
 
-  /** Checks that the log has at most one copy of a batch per possible append, or one in total if it is idempotent. */
+  /**
+   * Checks that the log has at most one copy of a batch for each attempt that may have appended it. An idempotent batch
+   * may appear only once.
+   */
   #checkPlaces(send: Send, event: string): void {
     const { kind, possible } = send
     const places = this.#offsetsLeft(send)

@@ -13,7 +13,7 @@ export interface Send {
   readonly bytes: Buffer
   readonly recordCount: number
   attempts: number
-  /** The number of attempts that may have been appended. Attempts that were definitely rejected do not count. */
+  /** The number of attempts that may have appended the batch. Attempts that were definitely rejected do not count. */
   possible: number
   ackedAt: number | undefined
   /** The base offsets at which consumers found the batch. */
@@ -39,7 +39,10 @@ export class Sends {
     return send
   }
 
-  /** Finds the sent batch with these bytes. Ignores what the leader sets: the base offset, epoch and compression. */
+  /**
+   * Finds the sent batch that has these bytes. The comparison ignores the base offset, epoch and compression, because
+   * the leader sets them.
+   */
   find(batch: Buffer): Send | undefined {
     const plain = unpacked(batch)
     return this.#byCrc.get(crcOf(plain))?.find(({ bytes }) => sameExceptOffset(bytes, plain))

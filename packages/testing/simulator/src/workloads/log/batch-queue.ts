@@ -36,7 +36,7 @@ export const newBatchQueue = (history: PartitionHistory): BatchQueue => ({
   failures: 0
 })
 
-/** Removes a batch from the queue. Later responses to its attempts are ignored. */
+/** Removes a batch from the queue. Any later responses for this batch are ignored. */
 export function settle(queue: BatchQueue, batch: QueuedBatch): void {
   batch.over = true
   queue.batches.splice(queue.batches.indexOf(batch), 1)

@@ -13,8 +13,8 @@ export interface SessionFields {
 const MAX_BYTES = 64 * 1024
 
 /**
- * The client side of an incremental fetch session (KIP-227) with one broker. A request lists a partition only if its
- * fetch parameters have changed or if it is being removed from the session.
+ * The client side of an incremental fetch session (KIP-227) with one broker. A request includes a partition only if the
+ * partition's fetch parameters have changed or it is being removed from the session.
  */
 export class ClientFetchSession {
   readonly #view: ClusterView

@@ -31,7 +31,7 @@ class FinalReader {
     this.#client.refresh(() => this.#guard(() => this.#next()))
   }
 
-  /** Runs `step`, and passes any violation that it throws to `done`. */
+  /** Runs `step`. If it throws a violation, the violation is passed to `done`. */
   #guard(step: () => void): void {
     try {
       step()

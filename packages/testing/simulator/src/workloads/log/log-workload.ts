@@ -13,7 +13,10 @@ import { TailReader } from './tail-reader.ts'
 /** The number of client hosts. Each host can be cut off from the brokers independently. */
 const HOSTS = 2
 
-/** Creates producers, consumers, and clients that query offsets or sometimes delete records. The topics must exist. */
+/**
+ * Creates producers, consumers, and other clients that query offsets or occasionally delete records. The topics must
+ * already exist.
+ */
 export function createLogWorkload(
   worldOf: WorldOf,
   shape: WorkloadShape,

@@ -26,7 +26,7 @@ export class OffsetQuerier extends PeriodicClient {
     const leadership = this.client.view.leadership(partition.topic, partition.index)
     this.busy = true
     if (leadership === undefined || leadership.leaderId < 0) return this.#recover()
-    // The epoch lets a broker detect that the request was meant for a different leader. Clients may omit the epoch.
+    // The epoch lets a broker detect that the request was meant for a different leader. Clients are allowed to omit it.
     const currentLeaderEpoch = random.int(2) === 0 ? leadership.leaderEpoch : -1
     const partitions = [{ partitionIndex: partition.index, currentLeaderEpoch, timestamp }]
     const message = { replicaId: -1, topics: [{ name: partition.topic, partitions }], timeoutMs: 1000 }

@@ -30,7 +30,7 @@ interface RequestBatch {
   readonly batch: QueuedBatch
 }
 
-/** With a probability of 1/N, the producer gets a new id, as it would after a restart. Otherwise it bumps its epoch. */
+/** In one of N cases, the producer gets a new id, as it would after a restart. Otherwise, it bumps its epoch. */
 const NEW_ID_ONE_IN = 3
 const RECORDS_MAX = 5
 const BROKER_TIMEOUT_MS = 1500
@@ -38,7 +38,7 @@ const BROKER_TIMEOUT_MS = 1500
 /**
  * Models a real producer. Batches are ordered per partition, and several can be in flight. Each batch is resent
  * unchanged until it is acknowledged or times out. After abandoning a batch, an idempotent producer cannot know which
- * sequence number the leader expects. It therefore waits for all other batches and continues with a new epoch or id.
+ * sequence number the leader expects, so it waits for all other batches and then switches to a new epoch or id.
  */
 export class Producer {
   readonly client: Client
@@ -48,7 +48,7 @@ export class Producer {
   readonly #queues: readonly BatchQueue[]
   readonly #version: number
   #running = false
-  /** An idempotent producer sends nothing until it has an identity. */
+  /** An idempotent producer sends nothing until it has a producer id and epoch. */
   #identity: ProducerIdentity | undefined
   #requestingIdentity = false
   /** Set after a batch is abandoned. No new batches are created until all remaining batches are settled. */
@@ -101,7 +101,8 @@ export class Producer {
   #mayMake(queue: BatchQueue): boolean {
     if (queue.batches.length >= IN_FLIGHT_MAX) return false
     if (this.#options.kind !== 'idempotent') return true
-    // A leader remembers only the last five batches, so stay within five batches of the oldest unacknowledged batch.
+    // A leader remembers only the last five batches, so the producer stays within five batches of its oldest
+    // unacknowledged one.
     const oldest = queue.batches[0]?.send.number ?? queue.made
     return this.#identity !== undefined && !this.#draining && queue.made - oldest < IN_FLIGHT_MAX
   }
@@ -148,7 +149,7 @@ export class Producer {
 
   /**
    * An idempotent producer retries only its oldest batch. It also waits for any requests that are in flight to another
-   * leader. A later batch therefore cannot overtake an earlier one.
+   * leader. These rules prevent a later batch from overtaking an earlier one.
    */
   #maySend(queue: BatchQueue, batch: QueuedBatch, leader: number): boolean {
     if (this.#options.kind !== 'idempotent') return true
@@ -160,7 +161,10 @@ export class Producer {
     return this.client.view.leadership(history.topic, history.index)?.leaderId ?? -1
   }
 
-  /** Returns the pending batches of other partitions with the same leader. They can be added to the request. */
+  /**
+   * Returns the pending batches of other partitions that have the same leader. These batches can be added to the
+   * request.
+   */
   #companions(queue: BatchQueue, leader: number): RequestBatch[] {
     return this.#queues.flatMap((other) => {
       if (other === queue || other.pausing || this.#leaderOf(other) !== leader) return []
@@ -233,7 +237,8 @@ export class Producer {
 
   /**
    * B23: a batch may get an out-of-order error while earlier batches are in flight. As in Kafka (KIP-360), the oldest
-   * batch may get that error only if a leader had no state for the producer and accepted a later batch first.
+   * batch may get that error in only one case: a leader that had no state for the producer accepted a later batch
+   * first.
    */
   #checkOutOfOrder(queue: BatchQueue, batch: QueuedBatch, first: boolean): void {
     const { history } = queue

@@ -42,10 +42,11 @@ export function ask(
 }
 
 /**
- * Checks a fetch response for one partition and advances the position. The leader is at least as recent as any leader
- * that this consumer used before. The position therefore cannot diverge (P13). It also cannot be out of range unless
- * records were deleted (B32). A follower must never report either condition. Returns false if a bit flip on the
- * broker's disk has caused a bad checksum. In that case, the consumer fetches the batch again, as a real client would.
+ * Checks a fetch response for one partition and advances the position. The leader's epoch is at least as high as that
+ * of any leader that this consumer used before, so the position cannot diverge (P13). The position cannot be out of
+ * range either, unless records were deleted (B32). A follower must never report either condition. Returns false if a
+ * bit flip on the broker's disk has caused a bad checksum. In that case, the consumer fetches the batch again, as a
+ * real client would.
  */
 export function advance(position: ReadPosition, asked: Asked, data: PartitionData): boolean {
   const { history } = position

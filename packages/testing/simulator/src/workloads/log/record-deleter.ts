@@ -8,7 +8,7 @@ import { PeriodicClient } from './periodic-client.ts'
 
 const TIMEOUT_MS = 1500
 const STEP_MAX = 40
-/** During the final deletion, the deleter reports a failure after this many attempts on one partition. */
+/** During the final deletion, a failure is reported if a partition needs more than this many attempts. */
 const ATTEMPTS_MAX = 200
 
 /** Deletes the oldest records of partitions, as Kafka Streams does after processing them. */
@@ -17,8 +17,8 @@ export class RecordDeleter extends PeriodicClient {
   readonly counts = { deletions: 0, deleted: 0 }
 
   /**
-   * Call this after the faults have ended. Repeats every requested deletion, in case a replica missed one. Rejects with
-   * a Violation unless the leader confirms the new start offset for all replicas.
+   * Call this after the faults have ended. It repeats every requested deletion, in case a replica missed one. It
+   * rejects with a Violation unless the leader confirms the new start offset for all replicas.
    */
   async settle(): Promise<void> {
     for (const partition of this.history.partitions) {

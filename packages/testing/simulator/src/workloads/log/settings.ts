@@ -16,7 +16,10 @@ export interface LogWorkloadSettings {
   readonly deliveryTimeoutMs: number
 }
 
-/** Picks random default settings. The load is high enough for every fault to affect clients, but runs stay fast. */
+/**
+ * Picks random default settings. The load is high enough for every fault to affect clients, but low enough to keep runs
+ * fast.
+ */
 export function drawLogSettings(random: Random): LogWorkloadSettings {
   const pick = (values: readonly number[]): number => values[random.int(values.length)]!
   return {

@@ -14,7 +14,7 @@ export interface DrainSettings {
 
 const POLL_MS = 500
 
-/** Simulates an operator who sets `gregor.drain` for a broker and waits until it has no replicas left. */
+/** Simulates an operator who sets `gregor.drain` for a broker and waits until that broker has no replicas left. */
 export class DrainWorkload implements Workload {
   readonly name = 'drain'
   readonly #process: ClientProcess
@@ -42,7 +42,7 @@ export class DrainWorkload implements Workload {
     return { brokersDrained: Number(this.idle) }
   }
 
-  /** P17: no replica has been assigned to the drained broker since the drain. */
+  /** Checks P17: no replica has been assigned to the broker since it was drained. */
   async check(): Promise<void> {
     let left = await this.#replicasLeft()
     while (left === undefined) left = await this.#replicasLeft()

@@ -1,4 +1,4 @@
-/** Tracks the replica sets that a partition may end up with, based on the requests and responses. */
+/** Uses the requests and responses to track which replica sets a partition may end up with. */
 export class MoveTargets {
   readonly #initial: readonly number[]
   /** Every replica set that has ever been the target of a reassignment. A cancellation restores one of these sets. */
@@ -20,12 +20,18 @@ export class MoveTargets {
     return this.#initial.length
   }
 
-  /** The replicas to roll back to. kafka-reassign-partitions would have saved them before the last request. */
+  /**
+   * The replicas that a rollback restores. kafka-reassign-partitions would have saved them before sending the last
+   * request.
+   */
   get last(): readonly number[] {
     return this.#last
   }
 
-  /** Records that concurrent requests were accepted. They may take effect in any order. Null means a cancellation. */
+  /**
+   * Notes that several concurrent requests were accepted. They may take effect in any order. Null stands for a
+   * cancellation.
+   */
   accepted(requests: readonly (readonly number[] | null)[]): void {
     const targets = requests.filter((replicas) => replicas !== null)
     for (const replicas of targets) this.#note(replicas)
@@ -33,7 +39,7 @@ export class MoveTargets {
     this.#possible = isCancelled ? this.#ever : new Set([...targets.map(String), ...this.#unanswered])
   }
 
-  /** Records a request that may have taken effect, or may still do so. */
+  /** Notes a request that may have taken effect or may still take effect later. */
   unanswered(replicas: readonly number[] | null): void {
     if (replicas === null) this.#mayBeCancelled = true
     else {
@@ -43,7 +49,7 @@ export class MoveTargets {
     }
   }
 
-  /** Whether the partition may have these replicas after all reassignments have finished. */
+  /** Returns true if these are valid final replicas for the partition, once all reassignments have finished. */
   allows(replicas: readonly number[]): boolean {
     return (this.#mayBeCancelled ? this.#ever : this.#possible).has(replicas.join())
   }

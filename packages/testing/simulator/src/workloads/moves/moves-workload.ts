@@ -42,17 +42,19 @@ interface MoveOutcome extends ReassignmentRequest {
 }
 
 const PARTITIONS_MAX = 3
-/** With a probability of 1/N, a second request is sent for partitions that are still being reassigned. */
+/** In one of N cases, a second request is sent while the partitions are still being reassigned. */
 const REDIRECT_ONE_IN = 2
 const REDIRECT_MS_MAX = 25
-/** The number of cancellations per ten requests. Initial and follow-up requests have different rates. */
+/** How many of every ten requests are cancellations. The first request and later requests have different rates. */
 const CANCELLATIONS_OF_10 = { first: 1, second: 5 }
 const ROLLBACKS_OF_10 = 1
 const OTHER_FACTORS_OF_10 = 3
 /** The final check gives up on an unresponsive broker after this many attempts. Other checks report such brokers. */
 const ATTEMPTS_MAX = 200
 
-/** Keeps reassigning partitions, even if earlier reassignments are unfinished. Checks the replicas at the end. */
+/**
+ * Keeps reassigning partitions, even while earlier reassignments are in progress. At the end, it checks the replicas.
+ */
 export class MovesWorkload implements Workload {
   readonly name = 'moves'
   readonly #process: ClientProcess

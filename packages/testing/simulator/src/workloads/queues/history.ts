@@ -28,7 +28,7 @@ export interface CompletedFetch {
   readonly nodeId: number
   readonly requestedMs: number
   readonly respondedMs: number
-  /** The share session is known to have been alive until this time. */
+  /** The last time at which the share session is known to have been alive. */
   readonly session: { readonly aliveUntilMs: number }
 }
 
@@ -55,7 +55,7 @@ export class QueueHistory {
   readonly group: GroupSettings
   readonly partition: number
   readonly rounds: Round[] = [{ resetTo: undefined, mayRestart: false, deliveries: [] }]
-  /** The number of fetches without a response. Each may have silently used up one delivery attempt of any record. */
+  /** The number of fetches that got no response. Each of them may have used up one delivery attempt of any record. */
   unansweredFetches = 0
 
   constructor(group: GroupSettings, partition: number) {
@@ -85,7 +85,7 @@ export function describeDelivery({ offset, count, leaderEpoch, fetch }: Delivery
   return `offset ${offset} (attempt ${count}, from node ${fetch.nodeId} in epoch ${leaderEpoch} to ${fetch.worker} ${when})`
 }
 
-/** Formats the time of day. In the simulator, that equals the time since the run started. */
+/** Formats the time of day. In the simulator, this is the same as the time since the run started. */
 export const timeOf = (wallMs: number): string => new Date(wallMs).toISOString().slice(11, 23)
 
 export function headerText({ headers }: KafkaRecord, name: string): string | undefined {

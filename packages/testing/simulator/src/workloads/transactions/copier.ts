@@ -26,8 +26,8 @@ const ABORTS_OF_100 = 12
 const MAX_WAIT_MS = 100
 
 /**
- * Runs a process that copies each committed record exactly once (T8). It commits the copies and the input offset in one
- * transaction. At startup and after an abort, it resumes from the committed offsets.
+ * Runs a process that copies each committed record exactly once (T8). The process commits the copies and the input
+ * offset in one transaction. It resumes from the committed offsets when it starts and after each abort.
  */
 export async function copy(client: TransactionalClient, slot: ProducerSlot, options: CopyOptions): Promise<void> {
   const { process } = client

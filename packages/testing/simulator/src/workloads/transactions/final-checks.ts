@@ -16,9 +16,9 @@ interface Open {
 }
 
 /**
- * Checks the final contents of a partition. T1: sequences have no gaps. T2: epochs never decrease. T5: a producer's
- * batches between two markers belong to one transaction, and no batch of that transaction follows the second marker.
- * T7: every transaction has ended.
+ * Checks the final contents of a partition. T1: sequence numbers have no gaps. T2: epochs never decrease. T5: a
+ * producer's batches between two markers belong to one transaction, and no batch of that transaction follows the second
+ * marker. T7: every transaction has ended.
  */
 export function checkLog(history: TransactionHistory, log: TransactionLog, items: readonly ServedItem[]): LogVerdict {
   const open = new Map<number, Open>()
@@ -92,7 +92,7 @@ export function checkTransactions(
   return committed
 }
 
-/** T6: consumers accepted only committed batches and skipped none of them. */
+/** Checks T6: consumers must have accepted only committed batches and must not have skipped any. */
 export function checkView(log: TransactionLog, view: CommittedView, { committed }: LogVerdict): void {
   for (const offset of view.taken) {
     if (!committed.has(offset)) throw new Violation('T6', `${log.name}: offset ${offset} was read, but is aborted`)
@@ -104,7 +104,10 @@ export function checkView(log: TransactionLog, view: CommittedView, { committed 
   }
 }
 
-/** T8: a committed input record below the committed offset has exactly one committed copy. Other records have none. */
+/**
+ * T8: each committed input record below the committed offset has exactly one committed copy. No other record has a
+ * committed copy.
+ */
 export function checkCopy(
   input: TransactionLog,
   options: {

@@ -51,7 +51,7 @@ export async function waitUntilEnded(
   for (const nodeId of process.world.brokerIds) await waitForCoordinator(process, nodeId, deadlineMs)
 }
 
-/** Waits until the coordinator, too, reports that no transaction is in progress. */
+/** Waits until the coordinator also reports that no transaction is in progress. */
 async function waitForCoordinator(process: ClientProcess, nodeId: number, deadlineMs: number): Promise<void> {
   const stateFilters = ['Ongoing', 'PrepareCommit', 'PrepareAbort']
   const message = { stateFilters, producerIdFilters: [] }

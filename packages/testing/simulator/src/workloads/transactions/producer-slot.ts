@@ -19,10 +19,16 @@ const KILLED_OF_100 = 8
 const RIVAL_OF_100 = 6
 const KILL_MS_MAX = 800
 const RESTART_MS_MAX = 1500
-/** When the workload stops, 1/N of the processes are killed. The coordinator must then end their transactions. */
+/**
+ * When the workload stops, one in N processes is killed. The coordinator must then end the transactions of the killed
+ * processes.
+ */
 const ABANDON_ONE_IN = 3
 
-/** A transactional id that is used by a series of processes. Sometimes two of them both believe that they own it. */
+/**
+ * A transactional id that is used by a series of processes. Sometimes two processes believe that they own the id at the
+ * same time.
+ */
 export class ProducerSlot {
   readonly options: ProducerSlotOptions
   readonly #world: ClientWorld
@@ -54,7 +60,9 @@ export class ProducerSlot {
     for (const process of this.#living) if (this.#world.random.int(ABANDON_ONE_IN) === 0) this.#kill(process)
   }
 
-  /** Called before a transaction starts. It may arrange for the process to die or for a competing one to start. */
+  /**
+   * Called before a transaction starts. It may schedule the death of the process or the start of a competing process.
+   */
   endanger(process: ClientProcess): void {
     const { random, scheduler } = this.#world
     const outcome = random.int(100)

@@ -12,7 +12,7 @@ export type Step = 'done' | 'abort' | 'fenced'
 export interface TransactionalClientOptions {
   readonly transactionalId: string
   readonly timeoutMs: number
-  /** Whether to use `transaction.version` 2 (KIP-890). It adds partitions implicitly and always bumps the epoch. */
+  /** Whether to use `transaction.version` 2 (KIP-890), which adds partitions implicitly and always bumps the epoch. */
   readonly implicit: boolean
   /** If a send does not succeed within this time, it is abandoned and the transaction is aborted. */
   readonly deliveryTimeoutMs: number
@@ -25,7 +25,10 @@ export interface ProducerState {
   readonly history: TransactionHistory
   readonly options: TransactionalClientOptions
   readonly coordinator: CoordinatorLink
-  /** Old protocol only. A new epoch is needed if a request may still be in flight or the sequence has a gap. */
+  /**
+   * Old protocol only. The producer needs a new epoch if a request may still be in flight or if its sequence numbers
+   * have a gap.
+   */
   needsEpoch: boolean
   /** Whether a broker's clock has jumped backwards. That broker may keep rejecting client writes. */
   clockRefuses: boolean

@@ -47,7 +47,8 @@ export async function sendAll(
   const { process, options } = client
   const { view } = process.client
   const deadlineMs = process.nowMs + options.deliveryTimeoutMs
-  // The first attempt may have arrived before the producer was fenced. A retry is then acknowledged as a duplicate.
+  // The first attempt may have arrived before the producer was fenced. In that case, the leader acknowledges a retry as
+  // a duplicate.
   const fencedBefore = client.history.newest(options.transactionalId)
   let left = batches
   for (let failures = 0; process.nowMs < deadlineMs; failures++) {

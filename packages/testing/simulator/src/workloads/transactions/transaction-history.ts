@@ -10,7 +10,9 @@ export class TransactionHistory {
   /** The latest producer id and epoch that InitProducerId returned, by transactional id. */
   readonly #newest = new Map<string, ProducerIdentity>()
 
-  /** Counts the InitProducerId requests of each transactional id, and how many of them have an unknown outcome. */
+  /**
+   * For each transactional id, the number of InitProducerId requests and the number of those whose outcome is unknown.
+   */
   readonly #takeovers = new Map<string, { asked: number; unanswered: number }>()
 
   constructor({ topics }: WorkloadShape) {
@@ -45,7 +47,9 @@ export class TransactionHistory {
     return this.#ofSend.get(send)!
   }
 
-  /** Records an InitProducerId request. The returned number is used to detect later requests by other producers. */
+  /**
+   * Registers an InitProducerId request. The returned number is used to detect whether another producer sent one later.
+   */
   asksFor(transactionalId: string): number {
     const { asked, unanswered } = this.#takeovers.get(transactionalId) ?? { asked: 0, unanswered: 0 }
     this.#takeovers.set(transactionalId, { asked: asked + 1, unanswered: unanswered + 1 })
@@ -56,7 +60,10 @@ export class TransactionHistory {
     this.#takeovers.get(transactionalId)!.unanswered--
   }
 
-  /** T2: throws if EndTxn fenced a producer even though no other producer could have taken its transactional id. */
+  /**
+   * T2: throws if an EndTxn request failed because the producer was fenced, even though no other producer could have
+   * taken over its transactional id.
+   */
   fenced(transaction: Transaction, takeover: number): void {
     const { transactionalId, identity } = transaction
     const { asked, unanswered } = this.#takeovers.get(transactionalId)!
@@ -69,7 +76,7 @@ export class TransactionHistory {
     )
   }
 
-  /** Records the result of InitProducerId, and checks that an epoch is never assigned twice (T2). */
+  /** Stores the result of InitProducerId and checks that no epoch is assigned twice (T2). */
   initialized(transactionalId: string, identity: ProducerIdentity, fencedBefore: ProducerIdentity | undefined): void {
     if (fencedBefore !== undefined && !isOlder(fencedBefore, identity)) {
       throw new Violation(
@@ -81,7 +88,7 @@ export class TransactionHistory {
     if (newest === undefined || isOlder(newest, identity)) this.#newest.set(transactionalId, identity)
   }
 
-  /** Returns the latest known producer id and epoch. All older ids and epochs are fenced from now on. */
+  /** Returns the latest known producer id and epoch. All older ids and epochs have been fenced. */
   newest(transactionalId: string): ProducerIdentity | undefined {
     return this.#newest.get(transactionalId)
   }

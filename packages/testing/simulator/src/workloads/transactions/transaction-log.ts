@@ -100,7 +100,7 @@ export class TransactionLog {
     return { type: 'marker', header, commits: type === ControlRecordType.COMMIT }
   }
 
-  /** Checks that the log contains a batch only once, at the acknowledged offset. */
+  /** Checks that a batch appears only once in the log, and that it is at the acknowledged offset. */
   #checkPlaces(send: Send): void {
     const { places, ackedAt } = send
     if (places.length > 1) throw this.violation('T1', `${describeSend(send)} is at offsets ${places.join(', ')}`)

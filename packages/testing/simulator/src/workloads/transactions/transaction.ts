@@ -19,8 +19,8 @@ interface CopiedInput {
 }
 
 /**
- * The transaction's outcome as known to the producer. 'asked' means that a commit was requested but got no definite
- * response. A transaction counts as 'aborted' until a commit is requested.
+ * The transaction's outcome, as far as the producer knows. 'asked' means that the producer requested a commit but got
+ * no definite response. A transaction counts as 'aborted' until a commit is requested.
  */
 type Outcome = 'committed' | 'asked' | 'aborted'
 

@@ -39,7 +39,10 @@ export class TransactionalClient implements ProducerState {
     this.coordinator = new CoordinatorLink(process, { kind: CoordinatorKind.transaction, key })
   }
 
-  /** Takes over the transactional id. If `again` is true, keeps the producer id and only bumps the epoch (KIP-360). */
+  /**
+   * Takes over the transactional id. If `again` is true, the producer keeps its id and only its epoch is bumped
+   * (KIP-360).
+   */
   async initialize(again = false): Promise<Step> {
     const { transactionalId, timeoutMs: transactionTimeoutMs } = this.options
     const fencedBefore = this.history.newest(transactionalId)
@@ -113,8 +116,8 @@ export class TransactionalClient implements ProducerState {
         if (implicit) this.#proceed(response)
         return 'done'
       }
-      // After a transaction timeout, a producer that uses the old protocol is fenced. A KIP-890 producer instead gets
-      // an error that says that the transaction had a different outcome.
+      // After a transaction timeout, a producer that uses the old protocol is fenced. A KIP-890 producer is not fenced.
+      // It gets an error that reports a different outcome for the transaction.
       if (implicit && errorCode === ErrorCode.PRODUCER_FENCED) this.history.fenced(transaction, this.#takeover)
       const rejection = rejections.get(errorCode ?? -1)
       if (rejection !== undefined) {
@@ -136,7 +139,7 @@ export class TransactionalClient implements ProducerState {
   }
 }
 
-/** After these errors, a transaction has definitely failed, unless an earlier request has already ended it. */
+/** These errors mean that a transaction has definitely failed, unless an earlier request had already ended it. */
 const rejections: ReadonlyMap<number, Step> = new Map<number, Step>([
   [ErrorCode.PRODUCER_FENCED, 'fenced'],
   // The transaction timed out. The coordinator aborted it and bumped the epoch, as the producer's EndTxn would have.

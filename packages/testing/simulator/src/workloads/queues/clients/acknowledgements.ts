@@ -35,7 +35,10 @@ export class SentAcknowledgements {
     return [...this.#decisions.keys()]
   }
 
-  /** Adjacent offsets form one batch. A batch lists one type per offset, or just one if all offsets have that type. */
+  /**
+   * Adjacent offsets form one batch. A batch has one acknowledgement type per offset, or a single type if it is the
+   * same for all offsets.
+   */
   batchesOf(partition: number): AcknowledgementBatch[] {
     const runs: { firstOffset: number; lastOffset: number; types: number[] }[] = []
     for (const { delivery, verdict } of this.#decisions.get(partition) ?? []) {

@@ -25,7 +25,10 @@ export class GroupAdmin {
     this.#coordinator = new CoordinatorLink(process, { kind: CoordinatorKind.group, key: group.groupId })
   }
 
-  /** Sets the group's configs and waits until all brokers have them. The first member sets the start offset. */
+  /**
+   * Sets the group's configs and waits until all brokers have them. The start offset is determined when the first
+   * member joins.
+   */
   async configure(): Promise<void> {
     const process = this.#process
     const resource = { resourceType: ConfigResourceType.group, resourceName: this.#group.groupId }
@@ -50,7 +53,7 @@ export class GroupAdmin {
     }
   }
 
-  /** Retries until the group is empty and has these start offsets. Returns whether every request got a response. */
+  /** Retries until the group is empty and has these start offsets. Returns true if every request got a response. */
   async reset(startOffsets: readonly number[], onStep: QueueEnvironment['onStep']): Promise<boolean> {
     const partitions = startOffsets.map((startOffset, partitionIndex) => ({ partitionIndex, startOffset }))
     const message = { groupId: this.#group.groupId, topics: [{ topicName: queueTopics.jobs, partitions }] }

@@ -9,7 +9,7 @@ import { write } from '../../transactions/writer.ts'
 import { queueShape, type QueueSettings, queueTopics } from '../settings.ts'
 
 const RECORDS_MAX = 6
-/** With a probability of 1/N, a batch has more records than a group can lock. */
+/** One in N batches, on average, has more records than a group can lock. */
 const BURST_ONE_IN = 150
 const BURST_RECORDS = 120
 const DELAY_MS_MAX = 2000

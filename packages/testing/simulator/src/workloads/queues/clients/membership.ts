@@ -49,7 +49,7 @@ export class Membership {
 
   async #send(memberEpoch: number) {
     const { groupId, memberId } = this
-    // As the Java client does, send all fields when the member joins and after any failure.
+    // Like the Java client, send all fields when the member joins and after any failure.
     const subscribedTopicNames = memberEpoch === JOINING || this.#hasFailed ? [queueTopics.jobs] : null
     const message = { groupId, memberId, memberEpoch, subscribedTopicNames }
     const response = await this.#coordinator.ask({ api: ShareGroupHeartbeatApi, message })

@@ -50,7 +50,10 @@ export class ShareSession {
     this.#options = options
   }
 
-  /** Fetches from these partitions and sends the acknowledgements too. A request that renews a lock gets no data. */
+  /**
+   * Fetches from these partitions and includes the acknowledgements in the request. A request that renews a lock
+   * returns no data.
+   */
   async fetch(wanted: readonly number[], decisions: readonly Decision[]): Promise<Held[]> {
     const { nodeId, fetchSettings, histories, onStep } = this.#options
     const requestedMs = this.#nowMs
@@ -68,7 +71,7 @@ export class ShareSession {
     const held = response.responses.flatMap(({ partitions }) =>
       partitions.flatMap((data) => {
         this.#takeOutcome(sent, { ...data, errorCode: data.acknowledgeErrorCode })
-        // A deposed leader withholds ordered records, even though their delivery may have been persisted.
+        // A deposed leader does not return ordered records, even though their delivery may have been persisted.
         const history = histories[data.partitionIndex]!
         if (data.errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER && history.group.orderedByKey)
           history.unansweredFetches++
@@ -86,7 +89,7 @@ export class ShareSession {
     return this.#acknowledge(decisions, this.#epoch++)
   }
 
-  /** Closes the session. Records that this request does not acknowledge are released. */
+  /** Closes the session. The broker releases any records that this request does not acknowledge. */
   async close(decisions: readonly Decision[]): Promise<void> {
     if (this.#epoch > 0) await this.#acknowledge(decisions, CLOSING)
   }
@@ -113,7 +116,7 @@ export class ShareSession {
     return new SentAcknowledgements(decisions, this.#nowMs)
   }
 
-  /** The request lists a partition only if the partition is being added or removed, or has acknowledgements. */
+  /** The request includes a partition only to add it, to remove it or to acknowledge its records. */
   #fetchMessage(wanted: readonly number[], sent: SentAcknowledgements) {
     const { exact, maxRecords, maxBytes, maxWaitMs } = this.#options.fetchSettings
     const before = this.#partitions

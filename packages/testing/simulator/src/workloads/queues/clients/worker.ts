@@ -110,7 +110,9 @@ export class Worker {
     this.#serving.delete(nodeId)
   }
 
-  /** Processes the records in `held`. Removes each one once the worker has chosen its outcome or abandoned it. */
+  /**
+   * Processes the records in `held`. A record is removed as soon as the worker has chosen its outcome or abandoned it.
+   */
   async #work(session: ShareSession, held: Map<string, Held>): Promise<Decision[]> {
     const { activeMember, group, counts } = this.#options
     const fault = activeMember ? this.#drawFault() : undefined
@@ -136,7 +138,10 @@ export class Worker {
     return decisions
   }
 
-  /** Releases a record that only other workers received. This must have no effect, so it is not recorded. */
+  /**
+   * Tries to release a record that was delivered only to other workers. This must have no effect, so it is not added to
+   * the history.
+   */
   async #releaseForeignRecord(session: ShareSession, partition: number): Promise<void> {
     const { name, histories } = this.#options
     const { deliveries } = histories[partition]!.round
@@ -148,7 +153,7 @@ export class Worker {
     await session.acknowledge([{ partition, delivery: { ...other, acknowledgements: [] }, verdict: 'release' }])
   }
 
-  /** Works on the records for longer than the lock duration. */
+  /** Keeps processing the records until after the lock duration has passed. */
   async #workLong(session: ShareSession, held: readonly Held[]): Promise<void> {
     const { lockMs } = this.#options.group
     const renewals = held.map((one): Decision => ({ ...one, verdict: 'renew' }))

@@ -18,7 +18,10 @@ export function lettersByRecord({ history, deadLetters }: Evidence): Map<number,
   return groupBy(letters, (letter) => Number(text(letter, 'offset')))
 }
 
-/** Q9: each dead letter correctly describes its original record, and there was a reason to dead-letter that record. */
+/**
+ * Checks Q9: each dead letter must correctly describe its original record, and there must have been a reason to
+ * dead-letter that record.
+ */
 export function checkDeadLetters(evidence: Evidence): void {
   const { history } = evidence
   const rounds = history.rounds.map(({ deliveries, mayRestart }) => ({ mayRestart, attempts: byRecord(deliveries) }))

@@ -24,7 +24,8 @@ export function byRecord(deliveries: readonly Delivery[]): Map<number, Delivery[
 
 /**
  * Returns the deliveries that definitely belong to this round. After a reset, a leader may keep using its old state
- * until it next tries to persist that state. A confirmed acknowledgement proves that the leader has the new state.
+ * until the next time it tries to persist that state. A confirmed acknowledgement proves that the leader has the new
+ * state.
  */
 export function certainDeliveries(evidence: Evidence, { resetTo, mayRestart, deliveries }: Round): Delivery[] {
   if (mayRestart) return []
@@ -42,7 +43,7 @@ export function certainDeliveries(evidence: Evidence, { resetTo, mayRestart, del
   )
 }
 
-/** There are no locks below the log start offset, so the leader confirms every acknowledgement of such an offset. */
+/** No locks exist below the log start offset, so the leader accepts every acknowledgement for those offsets. */
 export function mayBeDeleted({ records }: Evidence, { offset }: { readonly offset: number }, atMs: number): boolean {
   const { deletedSinceMs } = records.get(offset)!
   return deletedSinceMs < Infinity && deletedSinceMs <= atMs
@@ -64,7 +65,10 @@ export function timeHeader(
   return text === undefined ? undefined : Number(text)
 }
 
-/** Returns the latest time at which the worker definitely held the lock, assuming that the leader behaves correctly. */
+/**
+ * Returns the last moment at which the worker is certain to have held the lock, assuming that the leader behaves
+ * correctly.
+ */
 export function heldUntilMs(evidence: Evidence, delivery: Delivery): number {
   const { fetch, acknowledgements } = delivery
   const lockMs = evidence.history.group.lockMs * CERTAIN_SHARE

@@ -2,7 +2,7 @@ import { confirmed, type Delivery, describeDelivery, type LogRecord, mayHave } f
 import { lettersByRecord } from './dead-letters.ts'
 import { byRecord, type Evidence, mayBeDeleted, mayBeExpired } from './evidence.ts'
 
-/** Q1: by `endMs`, the group has reported that it is done, so every record must have reached a terminal state. */
+/** Checks Q1. The group has reported by `endMs` that it is done, so every record must have reached a terminal state. */
 export function checkNothingLost(evidence: Evidence, endMs: number): void {
   const { history, records } = evidence
   const { group } = history
