@@ -10,10 +10,7 @@ const CLOCK_ERROR_SHARE = 1 / 2_000
 /** Uses a separate random generator, so that runs without queues are unaffected. */
 export const hasQueues = (seed: number): boolean => new SeededRandom(seed ^ 0x4254).chance(0.1)
 
-/**
- * Uses share groups instead of consumer groups and transactions. Locks last for a second or more, so the fault phase is
- * longer.
- */
+/** Uses share groups instead of groups and transactions. The fault phase is longer, because locks last 1 s or more. */
 export function withQueues(draw: Draw, seed: number): Draw {
   const random = new SeededRandom(seed ^ 0x1191)
   const safetyMs = draw.safetyMs + 2_000

@@ -32,10 +32,7 @@ export function drawRun(seed: number, { queues = false, tier = false }: DrawOpti
   return withScaling({ ...draw, faults, restores: drawRestores(seed, tier || hasTier(seed)) }, seed)
 }
 
-/**
- * Replaces a run's faults with occasional process slowdowns. Each slowdown lasts long enough for other nodes to notice
- * it.
- */
+/** Replaces a run's faults with occasional process slowdowns that last long enough for other nodes to notice. */
 function withOnlySlowProcesses(draw: Draw, random: SeededRandom): Draw {
   const network = { ...draw.network, raftLoss: 0, raftDuplication: 0, raftReordering: 0 }
   const faults = new Map([['slow', random.between(20, 60)]] as const)

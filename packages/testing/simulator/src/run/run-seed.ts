@@ -173,10 +173,7 @@ class Run {
     await this.#await(() => cluster.watch.atEnd(), 'check of checkers')
   }
 
-  /**
-   * L3: every replica rejoins the ISR under load. If a replica is still out of sync after the load ends, that violates
-   * L1.
-   */
+  /** L3: every replica rejoins the ISR under load. L1: no replica is still out of sync after the load ends. */
   async #healUnderLoad(): Promise<void> {
     const cluster = this.#cluster
     const writing = this.#workloads.filter((workload) => workload.stopAllButProducers !== undefined)

@@ -122,10 +122,7 @@ export class TopicsWorkload implements Workload {
     return wanted.map(({ name }) => name)
   }
 
-  /**
-   * Checks that every broker knows about every topic that was created and has a leader for each partition in its
-   * metadata.
-   */
+  /** Checks that every broker's metadata contains every created topic, with a leader for each partition. */
   async check(): Promise<void> {
     await Promise.all(this.#world.brokerIds.map((nodeId) => this.#checkBroker(nodeId)))
     this.#client.close()

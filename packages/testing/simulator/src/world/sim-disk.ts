@@ -89,10 +89,7 @@ export class SimDisk {
     this.fileSystem = memoryFileSystem({ content: await this.#contentOf([mainDir]) })
   }
 
-  /**
-   * Copies the disk while the node is down. Returns a function that restores the copy. That function can be called more
-   * than once.
-   */
+  /** Copies the disk while the node is down. The returned function restores the copy each time it is called. */
   async backUp(): Promise<() => void> {
     const content = await this.#contentOf([mainDir, spareDir])
     const restoreRaft = this.raft.backUp()

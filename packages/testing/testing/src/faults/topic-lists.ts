@@ -37,10 +37,7 @@ export function scopesOf(api: ApiName): { readonly topic: boolean; readonly part
   return { topic: list !== undefined, partition: list?.partitions !== undefined }
 }
 
-/**
- * Splits a message into two parts: the selected topics and partitions, and everything else. A part is undefined if it
- * is empty.
- */
+/** Splits a message into the selected topics and partitions and the remainder. An empty part is undefined. */
 export function divide(
   message: Message,
   { topics, partitions }: TopicList,

@@ -70,10 +70,7 @@ export class AllHealed implements Checker {
     }
   }
 
-  /**
-   * Checks that a partition's directory is gone after the partition has moved to another broker. It does not matter
-   * whether the log is open.
-   */
+  /** Checks that the directory of a reassigned partition is gone, even if its log is not open. */
   async #checkDirectories({ id, disk }: ObservedNode, image: MetadataImage): Promise<void> {
     const replicas = new Set(Array.from(image.partitionsOf(BrokerId(id)), nameOf))
     for (const dir of await disk.list('/')) {

@@ -8,10 +8,7 @@ import { eventually } from './eventually.ts'
 /** A re-elected leader may learn its new epoch up to this long after the first node has learned it. */
 const HANDOVER_MS = 500
 
-/**
- * O4: after the faults end, the bucket has every closed segment from the log start onward. O5: the bucket has no older
- * segments.
- */
+/** O4: after the faults end, the bucket has all closed segments from the log start onward. O5: it has no older ones. */
 export class TierAtRest implements Checker {
   readonly #cluster: ObservedCluster
   /** Maps each existing object's key to the upload that created the object. */
@@ -63,10 +60,7 @@ export class TierAtRest implements Checker {
       throw new Violation('O5', `${name} starts at ${log.logStartOffset}, but the bucket still has ${left.key}`)
   }
 
-  /**
-   * A leader does not find unknown objects until it lists the bucket, which it does after 15 minutes. No run lasts that
-   * long.
-   */
+  /** A leader finds unknown objects only by listing the bucket. It does so after 15 minutes, but runs are shorter. */
   #isKnown(objectKey: string, partitionKey: string, leaderId: number): boolean {
     const { nodeId, sentMs, arrivedMs, isLate } = this.#arrivals.get(objectKey)!
     const sinceMs = this.#leaderships.get(partitionKey)?.sinceMs ?? 0

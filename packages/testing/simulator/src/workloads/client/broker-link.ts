@@ -86,10 +86,7 @@ export class BrokerLink {
     for (const { fail } of lost.values()) fail()
   }
 
-  /**
-   * One timer covers all requests. When it fires, it checks all deadlines and is then set to the earliest remaining
-   * one.
-   */
+  /** One timer checks the deadlines of all requests. After each check, it is set to the earliest deadline. */
   #watch(delayMs: number): void {
     this.#timer ??= this.#world.scheduler.after(delayMs, () => {
       this.#timer = undefined

@@ -114,10 +114,7 @@ export class ConsumerGroupsWorkload implements Workload {
     }
   }
 
-  /**
-   * Checks C5: new members must form a stable group in time, and every partition must be assigned. The members leave
-   * after the check.
-   */
+  /** C5: new members must form a stable group in time and be assigned all partitions. They leave afterwards. */
   async #checkStable(process: ClientProcess, coordinator: CoordinatorLink): Promise<void> {
     const limitMs = Math.max(this.#settings.sessionTimeoutMs, this.#rebalanceTimeoutMs) + GRACE_MS
     const deadlineMs = process.nowMs + limitMs

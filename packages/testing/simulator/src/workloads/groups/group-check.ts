@@ -31,10 +31,7 @@ function readWithRetries(client: GroupClient, history: GroupHistory, partition: 
   })
 }
 
-/**
- * Checks C5: new members must form a stable group in time, and every partition must be assigned to one of them. The
- * members leave after the check.
- */
+/** C5: new members must form a stable group in time and be assigned all partitions. They leave afterwards. */
 export function checkStable(
   world: ClientWorld,
   history: GroupHistory,

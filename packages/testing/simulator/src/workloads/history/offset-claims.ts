@@ -6,10 +6,7 @@ interface Acked {
   readonly end: number
 }
 
-/**
- * Describes a response in which a leader's end offset was lower than an offset that had been acknowledged before the
- * request.
- */
+/** A leader's response whose end offset is below an offset that was acknowledged before the request. */
 interface Shortfall extends Claim {
   readonly missing: readonly Acked[]
 }

@@ -25,10 +25,7 @@ export class PartitionHistory {
   readonly name: string
   readonly #sends = new Sends()
   readonly #served = new Map<number, ServedBatch>()
-  /**
-   * Maps each offset to the batch that was consumed at that offset or acknowledged there with acks=all. An entry never
-   * changes.
-   */
+  /** The batch that was consumed or acknowledged (acks=all) at each offset. An entry never changes. */
   readonly #owners = new Map<number, Send>()
   /** Maps the last offset of each served batch to its base offset. */
   readonly #bases = new Map<number, number>()

@@ -39,10 +39,7 @@ export class Sends {
     return send
   }
 
-  /**
-   * Finds the sent batch that has these bytes. The comparison ignores the base offset, epoch and compression, because
-   * the leader sets them.
-   */
+  /** Finds the sent batch that matches these bytes, ignoring the base offset, leader epoch and compression. */
   find(batch: Buffer): Send | undefined {
     const plain = unpacked(batch)
     return this.#byCrc.get(crcOf(plain))?.find(({ bytes }) => sameExceptOffset(bytes, plain))

@@ -161,10 +161,7 @@ export class Producer {
     return this.client.view.leadership(history.topic, history.index)?.leaderId ?? -1
   }
 
-  /**
-   * Returns the pending batches of other partitions that have the same leader. These batches can be added to the
-   * request.
-   */
+  /** Returns the batches that can be added to the request. They belong to other partitions on the same leader. */
   #companions(queue: BatchQueue, leader: number): RequestBatch[] {
     return this.#queues.flatMap((other) => {
       if (other === queue || other.pausing || this.#leaderOf(other) !== leader) return []

@@ -10,10 +10,7 @@ import { advance, ask, startOf, type Asked, type ReadPosition } from './read-pos
 /** One in N fetches, chosen at random, rewinds to an earlier offset. */
 const REREAD_ONE_IN = 20
 
-/**
- * The fetch loop for one broker. It has one fetch in flight, which covers all partitions that are read from that
- * broker.
- */
+/** The fetch loop for one broker. It sends one fetch at a time, for all partitions that it reads from that broker. */
 interface BrokerLoop {
   readonly nodeId: number
   readonly session: ClientFetchSession

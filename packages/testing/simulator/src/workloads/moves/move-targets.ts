@@ -28,10 +28,7 @@ export class MoveTargets {
     return this.#last
   }
 
-  /**
-   * Notes that several concurrent requests were accepted. They may take effect in any order. Null stands for a
-   * cancellation.
-   */
+  /** Notes that concurrent requests were accepted. They may take effect in any order. Null is a cancellation. */
   accepted(requests: readonly (readonly number[] | null)[]): void {
     const targets = requests.filter((replicas) => replicas !== null)
     for (const replicas of targets) this.#note(replicas)

@@ -14,10 +14,7 @@ const WORKER_HOSTS = 2
 const DELETION_MS_MAX = 4000
 const KEPT_RECORDS_MAX = 40
 const POLL_INTERVAL_MS = 300
-/**
- * After all faults have ended, a group that still has records to process must advance its offsets within this time
- * (Q10).
- */
+/** After all faults have ended, a group with unprocessed records must advance its offsets within this time (Q10). */
 const STALL_TIMEOUT_MS = 30_000
 
 export function createQueuesWorkload(

@@ -19,10 +19,7 @@ const KILLED_OF_100 = 8
 const RIVAL_OF_100 = 6
 const KILL_MS_MAX = 800
 const RESTART_MS_MAX = 1500
-/**
- * When the workload stops, one in N processes is killed. The coordinator must then end the transactions of the killed
- * processes.
- */
+/** When the workload stops, one in N processes is killed. The coordinator must end any transactions left open. */
 const ABANDON_ONE_IN = 3
 
 /**

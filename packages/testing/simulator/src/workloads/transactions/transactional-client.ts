@@ -39,10 +39,7 @@ export class TransactionalClient implements ProducerState {
     this.coordinator = new CoordinatorLink(process, { kind: CoordinatorKind.transaction, key })
   }
 
-  /**
-   * Takes over the transactional id. If `again` is true, the producer keeps its id and only its epoch is bumped
-   * (KIP-360).
-   */
+  /** Takes over the transactional id. If `again` is true, only the epoch changes, not the producer id (KIP-360). */
   async initialize(again = false): Promise<Step> {
     const { transactionalId, timeoutMs: transactionTimeoutMs } = this.options
     const fencedBefore = this.history.newest(transactionalId)

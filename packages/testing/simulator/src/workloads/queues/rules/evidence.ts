@@ -65,10 +65,7 @@ export function timeHeader(
   return text === undefined ? undefined : Number(text)
 }
 
-/**
- * Returns the last moment at which the worker is certain to have held the lock, assuming that the leader behaves
- * correctly.
- */
+/** Returns the last time at which the worker definitely held the lock, assuming that the leader is correct. */
 export function heldUntilMs(evidence: Evidence, delivery: Delivery): number {
   const { fetch, acknowledgements } = delivery
   const lockMs = evidence.history.group.lockMs * CERTAIN_SHARE
