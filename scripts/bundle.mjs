@@ -1,6 +1,6 @@
 // Bundles the compiled packages and their dependencies into dist, for the published package `gregor`.
-// scripts/bundle/groups.mjs defines the chunks. Bundling saves time, because Node needs about a millisecond to load
-// each file, and npm needs about as long to install it. Functions and classes keep their names. Source maps point to
+// scripts/bundle/groups.mjs defines the chunks. Bundling saves time, because Node takes about a millisecond to load
+// each file, and npm takes about as long to install one. Functions and classes keep their names. Source maps point to
 // the TypeScript sources (`node --enable-source-maps`). packages/apps/server/bin/gregor.cjs also uses the bundle.
 import { cpSync, readFileSync, renameSync, rmSync, utimesSync } from 'node:fs'
 import { createRequire, isBuiltin } from 'node:module'
@@ -42,8 +42,8 @@ await merge({
 })
 copyBinaries()
 await bundleConsole(join(staging, 'console'))
-// Set the bundle's timestamp to the time when bundling started. If a build ran in the meantime, the bundle then counts
-// as stale.
+// Set the bundle's timestamp to the time when bundling started, so that the bundle is considered stale if a build ran
+// in the meantime.
 utimesSync(join(staging, 'cli.cjs'), startedAt, startedAt)
 // Brokers may be starting right now, so use a rename to install the new bundle.
 const old = `${staging}-old`

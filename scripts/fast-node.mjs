@@ -10,7 +10,7 @@ import { isFastNode } from '../packages/apps/server/dist/node-advice.js'
 
 const directory = fileURLToPath(new URL('node', import.meta.url))
 const modules = join(directory, 'node_modules')
-/** This file records the lock file that was used to install Node. */
+/** This file identifies the lock file that was used to install Node. */
 const stamp = join(modules, '.installed')
 
 /** Returns the value to use for GREGOR_NODE. */

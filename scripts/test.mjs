@@ -54,9 +54,9 @@ const suites = {
     config: { ...oneByOne, testTimeout: 600_000 },
     before: [['scripts/install/kubernetes.sh'], ['node', 'scripts/image.mjs']]
   },
-  /** The web console in Chromium. */
+  /** Tests the web console in Chromium. */
   console: { config: { ...oneByOne, testTimeout: 120_000 }, before: [['scripts/install/chromium.sh']] },
-  /** The commands in the README and the docs. */
+  /** Tests the commands in the README and the docs. */
   docs: { config: { ...oneByOne, testTimeout: 420_000 } },
   /**
    * Checks that the tests detect deliberately injected bugs. This suite is a simulator command with its own options.
@@ -68,7 +68,7 @@ const suites = {
   interop: { config: { testTimeout: 180_000 } },
   /** Installs the published packages outside the repository and runs them on several Node versions. */
   package: { config: { ...oneByOne, testTimeout: 60_000 } },
-  /** A real Prometheus that scrapes real brokers. */
+  /** Runs a real Prometheus server that scrapes real brokers. */
   observability: { config: { ...oneByOne, testTimeout: 90_000 }, before: [['scripts/install/prometheus.sh']] },
   /**
    * Tests tiered storage against a real S3 server. Uses fault injection and the Kafka clients from

@@ -13,8 +13,8 @@ import { createTopic } from './topics.mjs'
 /** For each load, the builds run in this order, so that drift in machine speed affects both builds equally. */
 const TURNS = [0, 1, 1, 0]
 /**
- * The duration of a pair of measurements, as a number of turns. It includes the warm-ups and the startup of six
- * brokers.
+ * The time that a pair of measurements takes, as a multiple of one turn. This includes the warm-ups and the startup of
+ * six brokers.
  */
 const TURNS_OF_PAIR = 60
 

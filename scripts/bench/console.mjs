@@ -15,8 +15,8 @@ import { createTopic } from './topics.mjs'
 const ROUNDS = 31
 const PHASE_SECONDS = 1
 /**
- * The delay before each phase. The phases are so short that opening or closing an HTTP connection would otherwise
- * dominate the p99.
+ * The delay before each phase. The phases are very short, so without it the cost of opening or closing an HTTP
+ * connection would dominate the p99.
  */
 const SETTLE_SECONDS = 0.2
 const LONE_SCAN_SECONDS = 5
@@ -42,7 +42,8 @@ export async function runConsole() {
 
 /**
  * Produces 20,000 records per second. Phases with and without a scan alternate, so that drift in machine speed affects
- * both equally. A second phase without a scan serves as the control. Its deviation from 100% shows the noise.
+ * both equally. A second phase without a scan serves as the control. The difference between its result and 100%
+ * indicates the noise.
  */
 async function besideScan(cluster, connection, url) {
   const recordBytes = await fill(

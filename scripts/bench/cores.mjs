@@ -8,7 +8,10 @@ import { createTopic } from './topics.mjs'
 const HOSTS = 3
 const CORES_OF_HOST = [1, 2, 4]
 const PARTITIONS_OF_BROKER = 4
-/** Each broker does the same amount of work at any cluster size, so that its JIT compiler is always equally warm. */
+/**
+ * Each broker does the same amount of work regardless of the cluster size, so that JIT warm-up is the same in every
+ * run.
+ */
 const REQUESTS_OF_BROKER = 600
 
 /**

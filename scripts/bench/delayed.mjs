@@ -22,7 +22,7 @@ export async function runDelayed({ seconds }) {
   const told = []
   const cluster = await startCluster({
     brokers: 1,
-    // The limit must leave space for the final marker record.
+    // The limit must also allow for the final marker record.
     settings: { 'group.share.partition.max.waiting.records': String(DELAYED + 1) },
     imports: ['live-bytes.mjs'],
     onLine: (_, line) => line.startsWith('live bytes: ') && told.push(Number(line.split(': ')[1]))

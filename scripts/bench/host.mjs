@@ -17,11 +17,11 @@ const PAIRS = 5
 const PARTITIONS_OF_BROKER = 6
 
 /**
- * Measures how throughput scales with cores. It alternates between two setups: one broker on one core, and a `gregor
- * server` that runs two brokers on two cores. Each broker shares its core with its client, so the ratio does not depend
- * on an estimate of the client's cost. A second ratio is derived from CPU time, which other load on the machine does
- * not affect. Records are 100 B and use acks=all. The last ratio is for a topic with a replica on each broker, where
- * every record is written twice.
+ * Measures how throughput scales with the number of cores. It alternates between two setups: one broker on one core,
+ * and a `gregor server` that runs two brokers on two cores. Each broker shares its core with its client, so the ratio
+ * does not depend on an estimate of the client's cost. A second ratio is derived from CPU time, so it is not affected
+ * by other load on the machine. Records are 100 B and use acks=all. The last ratio is for a topic with a replica on
+ * each broker, where every record is written twice.
  */
 export async function runHost({ seconds }) {
   if (process.platform !== 'linux' || availableParallelism() < 2) throw new Error('host needs Linux and two cores')

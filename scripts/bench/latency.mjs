@@ -11,8 +11,8 @@ const WARM_AT_ONCE = 20
 const RECORDS = 3000
 
 /**
- * A rate-limited producer sends in bursts. One burst every 2 ms results in 2,000 requests per second, with ten records
- * each.
+ * A rate-limited producer sends in bursts. One burst every 2 ms results in 2,000 requests per second, each with ten
+ * records.
  */
 const BURST_MS = 2
 const REQUESTS_PER_BURST = 4

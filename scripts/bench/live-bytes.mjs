@@ -1,5 +1,5 @@
-// Preload this file into a process to measure the process's memory. On SIGUSR2, the file forces a garbage collection
-// and prints the size of live objects and buffers.
+// Preload this file to measure the memory of a process. On SIGUSR2, it forces a garbage collection and prints the size
+// of the live objects and buffers.
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 

@@ -2,8 +2,8 @@ import { openConnection } from './connection.mjs'
 import { median } from './moved.mjs'
 
 /**
- * Runs `loop` twice: once to warm up, and once to measure. Each leader gets one connection, or `clients` connections if
- * that option is set. A loop receives the connection, the broker's partitions and a stop condition. It returns a count,
+ * Runs `loop` twice: once to warm up and once to measure. Each leader gets one connection, or `clients` connections if
+ * that option is set. `loop` receives the connection, the broker's partitions and a stop condition. It returns a count,
  * which is multiplied by `countEach` to get the number of records.
  */
 export async function measured(

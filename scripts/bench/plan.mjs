@@ -55,7 +55,7 @@ const brokerOf = (id) => ({
   usedBytes: 0
 })
 
-/** Sizes and rates are skewed. They are the same in every run. */
+/** The partitions have skewed sizes and rates, which are the same in every run. */
 function partitionOf(index, brokers) {
   const topic = `topic-${Math.floor(index / 10)}`
   const bytes = Math.floor(1e6 * Math.exp(4 * ((index * Math.SQRT2) % 1)))

@@ -33,7 +33,7 @@ export async function freePortRange(count) {
   }
 }
 
-/** Returns free ports on 127.0.0.1. It never returns the same port twice in one process. */
+/** Returns free ports on 127.0.0.1. Within a process, no port is returned twice. */
 export async function freePorts(count) {
   const found = []
   for (let tries = 0; found.length < count && tries < 10_000; tries++) {

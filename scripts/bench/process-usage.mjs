@@ -13,7 +13,7 @@ export async function processUsage(pid) {
   return process.platform === 'linux' ? usageByProc(pid) : usageByPs(pid)
 }
 
-/** Like `processUsage`, summed over a process and its descendants. */
+/** Like `processUsage`, but sums the usage of a process and its descendants. */
 export async function usageOfAll(pid) {
   const { stdout } = await promisify(execFile)('ps', ['-A', '-o', 'pid=,ppid='])
   const processes = stdout

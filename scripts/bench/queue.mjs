@@ -27,8 +27,7 @@ export async function runQueue({ seconds, profileDirectory }) {
       'a share group': {},
       'in order by key': { 'share.ordering': 'key' }
     })) {
-      // The first group warms up the brokers' JIT compilers. The warm-up takes thousands of requests, so the requests
-      // are small.
+      // The first group warms up the brokers' JIT compilers. This takes thousands of requests, so keep each one small.
       await drain(topic, await createShareGroup(cluster, topic, configs), { records: records / 20, maxRecords: 10 })
       const groupId = await createShareGroup(cluster, topic, configs)
       figures[name] = await costOf(cluster, () => drain(topic, groupId, { records }))

@@ -14,7 +14,7 @@ const FINAL_EPOCH = -1
 /** The default of Java's `max.poll.records`. */
 const RECORDS_PER_FETCH = 500
 
-/** Creates a share group that starts at the beginning of a topic. Call this function before the measurement starts. */
+/** Creates a share group that reads a topic from the beginning. Call this before the measurement starts. */
 export async function createShareGroup({ ports }, topic, configs = {}) {
   const groupId = `workers-${randomUUID()}`
   if (Object.keys(configs).length > 0) await configure(ports, groupId, configs)

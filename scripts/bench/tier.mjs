@@ -16,7 +16,7 @@ import { createTopic } from './topics.mjs'
 
 const SEGMENT_BYTES = 128 * 2 ** 20
 const UPLOAD_BYTES_PER_SECOND = 20e6
-/** The number of polls that take about as long as the uploads do. */
+/** This many polls take about as long as the uploads. */
 const IDLE_LOOKS = 30
 const FULL_CACHE_BYTES = 96 * 2 ** 20
 const brokers = { resourceType: 4, resourceName: '' }
@@ -114,7 +114,7 @@ async function upload(topic, meanwhile = async () => {}) {
   })
 }
 
-/** Polls are infrequent, because they also cost broker CPU time. The baseline broker is polled just as often. */
+/** Poll infrequently, because polling also costs the broker CPU time. The baseline broker is polled just as often. */
 async function isUploaded(topic) {
   await pause(500)
   return (await topic.offset('lastTiered')) === topic.closedEnd - 1

@@ -9,7 +9,7 @@ import { openConnection, withConnection } from './connection.mjs'
 
 const LEADERS_MS_MAX = 120_000
 
-/** Broker configs that free the disk space of expired segments and deleted topics within two seconds. */
+/** With these broker configs, the disk space of expired segments and deleted topics is freed within two seconds. */
 export const promptDeletion = {
   'log.initial.task.delay.ms': '0',
   'log.retention.check.interval.ms': '1000',
@@ -61,10 +61,7 @@ export function deleteTopic({ ports }, { topicId, name }) {
 export const leadersOf = ({ byLeader }) =>
   Array.from(byLeader).flatMap(([port, partitions]) => partitions.map((partition) => ({ port, partition })))
 
-/**
- * Returns whether every leader serves its partitions. A broker may learn of its own leadership after the other brokers
- * do.
- */
+/** Returns whether every leader is serving its partitions. A broker may be the last to learn that it is the leader. */
 async function allLead(name, byLeader) {
   const responses = await Promise.all(
     Array.from(byLeader, ([port, partitions]) =>

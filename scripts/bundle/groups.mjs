@@ -29,8 +29,8 @@ export const groups = [
   { name: 'host', test: compiled('server/(?:host|server-command)') },
   // The Parquet library is excluded, so that only the export command loads it.
   { name: 'operator', test: compiled('(?:cli|client|admin)/(?!program/|index|commands/export/)') },
-  // The code of a node, without gRPC, LevelDB and Prometheus. In-process test clusters need only this chunk, so they
-  // load in half the time.
+  // The code of a node, excluding gRPC, LevelDB and Prometheus. In-process test clusters need only this chunk, which
+  // halves their load time.
   {
     name: 'node',
     test: compiled('server/node/node.js', 'kafka-api/io/kafka-listener', 'rpc/(?:generated|raft-codec)')

@@ -5,7 +5,7 @@ import { chromium } from 'playwright-core'
 const names = ['chromium', 'chromium-browser', 'google-chrome']
 
 const unwanted = [
-  // This feature makes each window load extra pages for the address bar. Loading them takes longer than most tests do.
+  // This feature makes each window load extra pages for the address bar, which takes longer than most tests.
   'WebUIOmniboxPopup',
   'WebUIOmniboxAimPopup',
   'WebUIOmniboxFullPopup',

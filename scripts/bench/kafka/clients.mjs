@@ -14,7 +14,7 @@ function installed(variable) {
   return path
 }
 
-/** Uses Kafka 4.4 for all brokers and tools that start after this call. */
+/** Switches to Kafka 4.4 for all brokers and tools that are started after this call. */
 export function useKafka44() {
   process.env.KAFKA_HOME = fileURLToPath(new URL('../../../.tmp/kafka-4.4', import.meta.url))
 }

@@ -87,7 +87,10 @@ export class LightRuns {
   }
 }
 
-/** Waits until all three brokers hold in-sync replicas, so that the leaders of later topics are spread evenly. */
+/**
+ * Waits until all three brokers have in-sync replicas, so that topics that are created later get evenly distributed
+ * leaders.
+ */
 export async function waitForBrokers(cluster) {
   await eventually(async () => isInSync(cluster, await createTopic(cluster, { name: 'ready', partitions: 1 })))
 }

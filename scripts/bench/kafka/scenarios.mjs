@@ -85,7 +85,7 @@ export async function warmUp({ kafka, gregor }, wanted) {
   }
 }
 
-/** Like `warmUp`, for `shareLoad`. */
+/** Like `warmUp`, but for `shareLoad`. */
 export async function warmUpShare({ kafka, gregor }) {
   for (const cluster of [kafka, gregor]) {
     await eventually(() => createTopic(cluster, { name: jobs.topic, partitions: jobs.partitions }))

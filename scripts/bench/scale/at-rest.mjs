@@ -3,9 +3,11 @@ import { rounded } from '../measured.mjs'
 import { createTopic } from '../topics.mjs'
 import { restart } from './restart.mjs'
 
-/** Larger numbers of partitions are split over several topics. */
+/** If more partitions are needed, they are spread over several topics. */
 const TOPIC_PARTITIONS_MAX = 500
-/** Wait at least this long, so that leftover startup work and garbage are not attributed to idle partitions. */
+/**
+ * Wait at least this long, so that the work and garbage left over from startup are not attributed to idle partitions.
+ */
 const SETTLE_SECONDS_MIN = 45
 const SETTLE_SECONDS_MAX = 100
 const SETTLE_STEP_SECONDS = 3

@@ -21,7 +21,7 @@ function niceStep(least) {
   return [1, 2, 5, 10].find((factor) => factor * power >= least * (1 - 1e-9)) * power
 }
 
-/** Both ends of the axis are rounded outwards to 1, 2 or 5 times a power of ten. */
+/** Both ends of the axis are rounded outward to 1, 2 or 5 times a power of ten. */
 function logAxis(values) {
   const marks = []
   const lowest = Math.floor(Math.log10(Math.min(...values)))

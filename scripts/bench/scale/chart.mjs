@@ -1,7 +1,7 @@
 import { axisOf } from './axis.mjs'
 import { short } from './numbers.mjs'
 
-/** Distinct colours that are readable on both white and black backgrounds. */
+/** Distinct colors that are readable on both white and black backgrounds. */
 const COLOURS = ['#2f81f7', '#d9730d', '#2da44e', '#a475f9']
 const TEXT = '#77818c'
 const GRID = '#77818c'

@@ -3,8 +3,8 @@ import { rounded } from '../measured.mjs'
 import { startQuietProducer } from './quiet-producer.mjs'
 
 /**
- * Background work continues after a response. The work is considered finished when the brokers' total CPU usage drops
- * below this fraction of a core.
+ * The brokers keep working in the background after they respond. That work is considered finished once their total CPU
+ * usage drops below this fraction of a core.
  */
 const RESTING_CORES = 0.35
 const REST_MS = 400
@@ -12,9 +12,9 @@ const REST_MS_MAX = 60_000
 
 /**
  * Defines an experiment that runs at 1, 3 and 10 times a base size, alongside a low-rate producer. `stepsOf` receives
- * the cluster and the size, and returns one function per step. Each function resolves with the number of wrong
- * responses. A point has three values per step: the response time, the CPU time that the brokers use before they become
- * idle again, and the low-rate producer's worst latency.
+ * the cluster and the size, and returns one function per step. Each function resolves with the number of incorrect
+ * responses. A data point has three values per step: the response time, the CPU time that the brokers use until they
+ * are idle again, and the worst latency of the low-rate producer.
  */
 export function growth(sizes, stepsOf) {
   return async function* measure({ startCluster, pick }) {

@@ -10,8 +10,8 @@ const RECORD_BYTES = 100
 const RECORDS_IN_BATCH_MAX = batchOf(RECORD_BYTES).count
 const WARM_RATE = 20_000
 /**
- * A rate is too high if the last record's delay exceeds both this fraction of the run and the number of seconds in the
- * next constant.
+ * A rate is considered too high if the delay of the last record exceeds two limits. This one is a fraction of the run's
+ * duration, and the next constant is a number of seconds.
  */
 const LATE_PART_MAX = 0.05
 const LATE_SECONDS_MAX = 0.5
@@ -119,7 +119,7 @@ function sender({ topicId }, { connection, partitions, load, latenciesMs }) {
       await Promise.all(inFlight)
       if (failure !== undefined) throw failure
     },
-    /** If a record was never sent, use its waiting time as a lower bound on its latency. */
+    /** If a record was never sent, use the time that it has waited as a lower bound on its latency. */
     giveUp: () => {
       for (const lane of lanes) note(lane.next, countOf(lane, load.total - 1), performance.now())
     }

@@ -11,9 +11,9 @@ const RETRY_MS = 10
 const PARTITIONS = 3
 
 /**
- * Starts a producer that sends a record to its own topic every 50 ms. It rotates through the partitions and does not
- * wait for responses. It runs in a worker thread, so that other work in this process does not delay it. `slowestMs`
- * returns the worst latency since the previous call. Unacknowledged records are included.
+ * Starts a producer that sends a record to a dedicated topic every 50 ms. It cycles through the partitions without
+ * waiting for responses. It runs in a worker thread, so that other work in this process does not delay it. `slowestMs`
+ * returns the worst latency since the previous call, including records that are still unacknowledged.
  */
 export async function startQuietProducer(cluster) {
   const topic = await createTopic(cluster, { name: 'quiet', partitions: PARTITIONS })

@@ -41,7 +41,8 @@ export async function runExperiment(experiment, { seconds, idleSeconds, pointsMa
 }
 
 /**
- * `reached` rejects on timeout or cancellation. `check` throws after either event, and also after `clear` is called.
+ * `reached` rejects on timeout or cancellation. From then on, `check` throws. It also throws once `clear` has been
+ * called.
  */
 function stopAfter(seconds, signal) {
   const stop = new AbortController()

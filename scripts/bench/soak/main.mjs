@@ -33,7 +33,7 @@ const readers = Promise.all([
   readBacklog(large, progress, { fetchBytes: 16 << 20, intervalMs: 3000, readsLate: true }),
   abandonFetches(large, progress)
 ])
-// A client that fails causes an unhandled rejection, which ends this process and its brokers.
+// If a client fails, the unhandled rejection terminates this process and its brokers.
 const writers = Promise.all([writeLarge(large, progress), writeSmall(small, progress)])
 
 const samples = await sampleMemory()

@@ -71,7 +71,7 @@ export function gregorProgram(): Command {
   return program
 }
 
-/** Formats a commander usage error like all other errors. Commander may add a suggestion on a second line. */
+/** Formats a usage error from commander like any other error. Commander may add a suggestion on a second line. */
 function inOneLine(text: string): string {
   const output = text
     .trim()

@@ -1,7 +1,7 @@
 import { readConfigOrExplain } from './io/read-config.ts'
 
 export interface ServerOptions {
-  /** Set if this process is a child of another `gregor server`. The parent supplies the config. */
+  /** Set if this process is a child of another `gregor server`, which supplies the config. */
   readonly ofHost?: string
 }
 

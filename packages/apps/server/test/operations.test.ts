@@ -126,8 +126,8 @@ describe('the operations table', () => {
       const program = gregorProgram()
       expect(program.helpInformation()).toContain(`\n  ${name.split(' ')[0]} `)
       await addCommandsFor(program, name.split(' '))
-      // A command with arguments also handles its nested operations. For example, `brokers drain <id>` handles `brokers
-      // drain status`.
+      // A command that takes arguments also handles the operations nested under it. For example, `brokers drain <id>`
+      // handles `brokers drain status`.
       const command = name
         .split(' ')
         .reduce<Command | undefined>(

@@ -63,7 +63,7 @@ async function* serversFor(session: Session, target: Target): AsyncGenerator<Adm
   } else if (nodeId !== undefined) yield { id: nodeId, host: '', port: 0 }
   else if (adminAddress !== undefined) yield { ...adminAddress, id: -1 }
   else {
-    // Most admin servers accept only local connections, so start with the host that the user specified.
+    // Most admin servers accept only local connections, so try the host that the user specified first.
     const { host: named } = (await cluster.any()).address
     const brokers = [...(await cluster.brokers()).values()]
     for (const { id, host } of brokers.toSorted((a, b) => Number(b.host === named) - Number(a.host === named))) {
@@ -83,7 +83,8 @@ async function controllerServer(
   const member = members.find(({ id }) => id === leader)
   const host = broker?.host ?? member?.host
   if (leader < 0 || host == null) throw new KafkaError('there is no active controller; `gregor quorum` shows why')
-  // A dedicated controller reports its port only if admin.port is set. Otherwise, assume the same port as on a broker.
+  // A dedicated controller reports its admin port only if admin.port is set. Otherwise, assume that it uses the same
+  // port as a broker.
   const port = member?.adminPort ?? (await portOf(broker?.id ?? brokers.find(({ fenced }) => !fenced)?.id ?? leader))
   return port === undefined ? [] : [{ id: leader, host, port }]
 }

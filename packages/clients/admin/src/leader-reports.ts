@@ -2,14 +2,14 @@ import { KafkaError } from '@gregor/client'
 import { callAdminPort } from './admin-port.ts'
 import type { Session } from './session.ts'
 
-/** State that only partition leaders have, and that no Kafka request returns. */
+/** State that is known only to partition leaders and is not available through the Kafka protocol. */
 export interface LeaderReports<Report> {
   readonly partitions: readonly Report[]
   /** The reasons why reports may be missing. */
   readonly missing: readonly string[]
 }
 
-/** A failure is reported in `missing` instead of being thrown, because the reports are optional for callers. */
+/** Failures are listed in `missing` instead of being thrown, because callers can work without the reports. */
 export async function queryLeaders<Reports extends LeaderReports<unknown>>(
   session: Session,
   url: string

@@ -6,14 +6,15 @@ export interface Permission {
   readonly cluster?: OneOrMore<'Describe' | 'DescribeConfigs' | 'Alter' | 'AlterConfigs' | 'Create'>
   /**
    * If the input has a field named `topic`, `group` or `transactionalId`, the HTTP route checks the permission on that
-   * resource. Brokers check all other resources, because an operation sends its requests on behalf of the caller.
+   * resource. Permissions on all other resources are checked by the brokers, because an operation sends its requests on
+   * behalf of the caller.
    */
   readonly topic?: OneOrMore<
     'Describe' | 'DescribeConfigs' | 'Alter' | 'AlterConfigs' | 'Create' | 'Delete' | 'Read' | 'Write'
   >
   readonly group?: OneOrMore<'Describe' | 'DescribeConfigs' | 'AlterConfigs' | 'Delete' | 'Read'>
   readonly transactionalId?: OneOrMore<'Describe' | 'Write'>
-  /** A permission on the cluster that is needed only if the input names a broker. */
+  /** A cluster-level permission that is required only if the input specifies a broker. */
   readonly broker?: 'DescribeConfigs' | 'AlterConfigs'
 }
 
@@ -30,9 +31,9 @@ export interface Operation<Input = never, Result = unknown> {
    * remaining fields are query parameters. For other methods, they go in the JSON body.
    */
   readonly route: `${'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE'} /${string}`
-  /** Marks a non-GET operation that changes nothing, so that it is allowed in read-only mode. */
+  /** Set if the operation changes nothing even though it is not a GET. It is then allowed in read-only mode. */
   readonly isReadOnly?: true
-  /** Set this if the operation needs a broker's own state, which no Kafka request returns. */
+  /** Set this if the operation needs broker-local state that is not available through the Kafka protocol. */
   readonly runsOn?: 'leaders' | 'coordinator' | 'controller' | 'any broker'
   /** An object schema. */
   readonly input: Schema

@@ -18,7 +18,7 @@ export interface AdminResponse {
   readonly date?: string | undefined
 }
 
-/** The context in which an operation runs, on the command line or inside a broker. It has no terminal. */
+/** The context in which an operation runs, either in the CLI or inside a broker. It does not provide a terminal. */
 export interface Session extends ClientContext {
   /** Sends one request to the admin port of a node. Rejects with a KafkaError if there is no response. */
   readonly http: (server: AdminServer, request: AdminRequest) => Promise<AdminResponse>
@@ -26,7 +26,10 @@ export interface Session extends ClientContext {
   readonly adminAddress?: Address | undefined
   /** The id of the broker in which the session runs. Undefined on the command line. */
   readonly nodeId?: number
-  /** Logs audit details that are not in the Kafka request, such as an old value. Set only inside a broker. */
+  /**
+   * Writes details to the audit log that the Kafka request does not contain, such as an old value. It is set only
+   * inside a broker.
+   */
   readonly audit?: (change: {
     readonly operation: string
     readonly resource: string

@@ -12,8 +12,9 @@ export interface Leniency {
 const STRING_BYTES_MAX = 32_767
 
 /**
- * Returns `value` with the type of `schema`, or throws an InvalidInputError that names the invalid field. A null in an
- * optional field counts as absent. `path` is the name of `value` in errors, or empty for the whole input.
+ * Returns `value`, typed according to `schema`, or throws an InvalidInputError that names the invalid field. A null in
+ * an optional field is treated as absent. `path` is the name of `value` in error messages. It is empty for the
+ * top-level input.
  */
 export function validate<Value>(schema: Schema<Value>, value: unknown, leniency: Leniency = {}, path = ''): Value {
   const invalid = (expected = expectation(schema)): InvalidInputError =>

@@ -18,7 +18,7 @@ export interface Wire {
   close(): void
 }
 
-/** Supported since Kafka 2.4. Older brokers return an error in a version 0 response. */
+/** Kafka has supported this version since 2.4. Older brokers reply with an error in the version 0 format. */
 const API_VERSIONS_VERSION = 3
 
 export async function handshake(wire: Wire, address: Address): Promise<ApiVersionsResponse> {
@@ -34,7 +34,7 @@ export async function handshake(wire: Wire, address: Address): Promise<ApiVersio
   return response
 }
 
-/** A server that is not a Kafka broker responds with bytes that cannot be decoded. */
+/** If the server is not a Kafka broker, its response cannot be decoded. */
 function decoded<Message>(address: Address, decode: () => { readonly message: Message }): Message {
   try {
     return decode().message

@@ -20,7 +20,7 @@ const keyTypes = { group: 0, transaction: 1 } as const
 export interface ClusterOptions {
   readonly bootstrap: readonly Address[]
   readonly dial: Dial
-  /** Returns advice from the front end. The advice is appended to the error if no broker is reachable. */
+  /** Returns advice that is specific to the calling program. It is appended to the error if no broker is reachable. */
   readonly advice?: (failures: readonly KafkaError[]) => string
 }
 
@@ -61,7 +61,7 @@ export class Cluster {
     throw new ClusterUnreachableError([...reasons].join('; '))
   }
 
-  /** Sends a request that any broker can handle. */
+  /** Sends a request to any broker. */
   readonly request: Connection['request'] = async (api, message, options) =>
     (await this.any()).request(api, message, options)
 
@@ -129,7 +129,7 @@ export class Cluster {
     return topic
   }
 
-  /** Runs `request` against the partition's leader. Leaders are cached until a request for their topic fails. */
+  /** Sends `request` to the partition's leader. A topic's leaders are cached until a request for that topic fails. */
   async withLeader<Value>(place: TopicPartition, request: (leader: Connection) => Promise<Value>): Promise<Value> {
     const leaders = this.#leaders.get(place.topic) ?? this.metadata([place.topic]).then(leadersIn)
     this.#leaders.set(place.topic, leaders)

@@ -51,7 +51,7 @@ export class CoordinatorLink {
     this.#outage = undefined
   }
 
-  /** Marks the coordinator as unavailable. Reports a prolonged outage once, and throws after the timeout. */
+  /** Marks the coordinator as unavailable. A long outage is reported once. Throws when the timeout expires. */
   failed(why: string, { waitsForever }: { readonly waitsForever: boolean }): void {
     const nowMs = this.#session.clock.monotonicMs()
     this.forget()

@@ -1,6 +1,6 @@
 import { errorInfo } from '@gregor/protocol'
 
-/** An expected failure of a request or an operation. Front ends show its message without a stack trace. */
+/** An expected failure of a request or an operation. Its message is shown to the user without a stack trace. */
 export class KafkaError extends Error {
   override readonly name: string = 'KafkaError'
   /** Undefined if no broker returned an error code, for example after a connection failure. */

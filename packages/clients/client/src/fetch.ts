@@ -32,7 +32,7 @@ export interface FetchedPartition extends TopicPartition {
   readonly nextOffset: number
 }
 
-/** Fetches partitions that have the same leader, waiting up to `waitMs` for the first record. */
+/** Fetches from partitions that have the same leader. Waits up to `waitMs` for the first record. */
 export async function fetchRecords(
   connection: Connection,
   positions: readonly FetchPosition[],
@@ -87,7 +87,7 @@ export function fetchAt(
   })
 }
 
-/** Fetched record batches, which are decoded lazily during iteration. */
+/** The record batches from a fetch. They are decoded lazily during iteration. */
 export class FetchedRecords implements Iterable<KafkaRecord> {
   readonly bytes: Buffer
   /** The batches to deliver, in log order. Control batches and aborted batches are excluded. */
@@ -118,7 +118,8 @@ function selectBatches(
   const isAborted = createAbortedFilter(bytes, aborted)
   let nextOffset = from
   for (const batch of batchesOf(bytes)) {
-    // Corruption can make a normal batch look skippable. Keep a corrupt batch, so that the reader gets an error.
+    // Corruption can make a normal batch look like one that should be skipped. Keep corrupt batches, so that the reader
+    // gets an error.
     const maySkip =
       (isControl(batch.attributes) || isTransactional(batch.attributes)) && hasValidCrc(bytes, batch.position)
     if (!maySkip || (!isAborted(batch) && !isControl(batch.attributes))) batches.push(batch)

@@ -45,8 +45,8 @@ export async function listOffsets(
 }
 
 /**
- * Returns the partitions (as `partitionText`) whose leader has a storage error. Metadata does not show this, because a
- * broker remains the leader if no other replica is eligible. Unreachable leaders are skipped.
+ * Returns the partitions (as `partitionText`) whose leader has a storage error. The metadata does not reveal such
+ * errors, because a broker remains the leader if no other replica is eligible. Unreachable leaders are skipped.
  */
 export async function failedLeaderLogs(cluster: Cluster, partitions: readonly TopicPartition[]): Promise<Set<string>> {
   const failed = new Set<string>()

@@ -3,7 +3,9 @@ import { ErrorCode } from '@gregor/protocol'
 import { ClusterUnreachableError, InvalidInputError, KafkaError } from '../src/errors.ts'
 import { retry, type RetryOptions } from '../src/retry.ts'
 
-/** Retries an operation that throws `failure` in its first `failures` attempts. The clock advances only in backoffs. */
+/**
+ * Retries an operation that throws `failure` on its first `failures` attempts. The clock advances only during backoffs.
+ */
 async function run(failure: Error, failures: number, options?: RetryOptions) {
   let nowMs = 0
   let attempts = 0

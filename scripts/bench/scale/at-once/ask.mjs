@@ -3,7 +3,7 @@ import { FindCoordinatorApi } from '../../../../packages/shared/protocol/dist/me
 import { withConnection } from '../../connection.mjs'
 
 /**
- * Every client retries after these errors. They mean that the coordinator is loading or has moved, or that a
+ * All Kafka clients retry on these errors. They mean that the coordinator is loading or has moved, or that a
  * transaction is still completing.
  */
 const AGAIN = new Set([14, 15, 16, 51])

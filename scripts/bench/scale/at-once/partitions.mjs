@@ -12,7 +12,7 @@ import { refused } from './refused.mjs'
 const TIMEOUT_MS = 60_000
 
 /**
- * Grows one topic to the given partition count. Then commits and fetches an offset for each partition, and deletes the
+ * Grows one topic to the given partition count, commits and fetches an offset for each partition, and deletes the
  * topic.
  */
 export const partitionsAtOnce = growth([333, 1000, 3333], async (cluster, size) => {

@@ -12,7 +12,8 @@ const PARTITIONS = 30
 const TRANSACTIONS_EACH = 3
 
 /**
- * Each transactional producer has its own connection. It writes to a partition that its coordinator leads, and commits.
+ * Each transactional producer has its own connection. It writes to a partition whose leader is also its coordinator,
+ * and then it commits.
  */
 export const transactionsAtOnce = growth([100, 300, 1000], async (cluster, size) => {
   const topic = await createTopic(cluster, { name: `transactions-${size}`, partitions: PARTITIONS })

@@ -1,6 +1,6 @@
 import type { KafkaError } from '@gregor/client'
 
-/** The client package does not know the command-line flags, so any advice that mentions a flag is passed in. */
+/** The client package does not know about command-line flags, so the CLI passes in any advice that mentions a flag. */
 export const dialAdvice = {
   timeout: 'use --timeout to wait longer',
   tls: 'use --command-config to set up TLS'

@@ -8,8 +8,8 @@ for group in $groups; do kill -s KILL -- "-$group" 2>/dev/null; done`
 
 /**
  * Kills a worker's commands if the worker dies without cleaning up, for example on SIGKILL. The broker redelivers the
- * jobs immediately, so a surviving command would run concurrently with the next job for its key. The guard is a shell
- * that reads from a pipe, and only the worker holds that pipe open.
+ * jobs immediately, so a command that survived would run concurrently with the next job for the same key. The guard is
+ * a shell that reads from a pipe that only the worker holds open.
  */
 export class JobGuard {
   readonly #groups = new Set<number>()

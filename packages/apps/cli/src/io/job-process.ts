@@ -13,7 +13,7 @@ import { lastTasks } from './run.ts'
 
 /** The time between SIGTERM and SIGKILL. */
 const GRACE_MS = 5000
-/** A job has its own process group, so it does not receive Ctrl-C and can be stopped together with its children. */
+/** Each job runs in its own process group, so that it does not get Ctrl-C and can be stopped with its children. */
 const hasGroups = process.platform !== 'win32'
 
 /** Rejects if the command cannot be started. If `keepsOutputFree` is set, all output of the command goes to stderr. */
@@ -69,7 +69,7 @@ async function follow(child: ChildProcess, { value, timeLimitMs }: JobInput): Pr
   clearTimeout(timer)
   child.stdin!.destroy()
   if (!isLate) return status === null ? { kind: 'signal', signal: signal! } : { kind: 'exit', status }
-  // The command's child processes must not keep running during the next attempt.
+  // Kill the command's child processes, so that they are not still running during the next attempt.
   kill()
   return { kind: 'time-limit' }
 }
@@ -83,7 +83,7 @@ function signalAll(child: ChildProcess, signal: NodeJS.Signals): void {
   }
 }
 
-/** Runs before the first job is acquired, because each failed start of the program would waste a delivery attempt. */
+/** This runs before any job is acquired, because every failure to start the program wastes a delivery attempt. */
 async function checkProgram(name: string): Promise<void> {
   const paths = name.includes('/') ? [name] : (process.env['PATH'] ?? '').split(delimiter).map((at) => join(at, name))
   for (const path of paths) if (await isExecutable(path)) return checkInterpreter(path)

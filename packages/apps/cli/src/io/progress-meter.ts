@@ -37,7 +37,7 @@ export class ProgressMeter {
   }
 }
 
-/** True if stderr is a terminal that is not being used to type records or by another program in the pipeline. */
+/** True if stderr is a terminal that is not in use for typing records or by another program in the pipeline. */
 export function meterFits(): boolean {
   if (!process.stderr.isTTY) return false
   return process.stdout.isTTY ? !process.stdin.isTTY : isFile(1)

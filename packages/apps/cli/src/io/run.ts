@@ -19,7 +19,7 @@ export interface ClusterOptions {
   readonly json?: boolean
   /** A Kafka client properties file, as accepted by Kafka's own tools. */
   readonly commandConfig?: string
-  /** The address of an admin port. Only commands that need a broker's own state have this option. */
+  /** The address of an admin port. This option exists only on commands that need a broker's local state. */
   readonly admin?: string
 }
 

@@ -14,7 +14,8 @@ export async function addGeneratedCommands(program: Command, operations?: readon
     let parent = program
     for (const [index, word] of words.entries()) {
       const known = parent.commands.find((command) => command.name() === word)
-      // A command with arguments handles its nested operations itself, since a subcommand could shadow an argument.
+      // A command that takes arguments handles its nested operations itself, because a subcommand could shadow an
+      // argument.
       if (known !== undefined && known.registeredArguments.length > 0) break
       const isLast = index === words.length - 1
       parent =

@@ -36,8 +36,8 @@ export function addOperatorCommands(program: Command): void {
   addWhy(program)
   addDoctor(program)
   addRestore(program)
-  // These groups contain only generated commands. They are declared here so that `gregor --help` does not have to load
-  // the operations table.
+  // These command groups contain only generated commands. They are declared here so that `gregor --help` does not have
+  // to load the operations table.
   family(program, 'tier', 'show the state of tiered storage')
   family(program, 'reassignments', 'start and cancel the reassignment of a partition')
   family(program, 'transactions', 'list and abort open transactions')
@@ -45,7 +45,7 @@ export function addOperatorCommands(program: Command): void {
   addCompletion(program)
 }
 
-/** Loads the table of operations and adds the generated commands, unless `args` names a hand-written command. */
+/** Loads the operations table and adds the generated commands, unless `args` selects a hand-written command. */
 export async function addCommandsFor(program: Command, args: readonly string[]): Promise<void> {
   const isTopLevel = args[0]?.startsWith('-') ?? true
   if (!isTopLevel && !isHandWritten(program, args)) await addGeneratedCommands(program)
@@ -56,7 +56,7 @@ function isHandWritten(parent: Command, [word, ...rest]: readonly string[]): boo
   if (command === undefined || word === 'completion') return false
   const isGroup = command.options.length === 0
   if (isGroup) return isHandWritten(command, rest)
-  // A command without arguments may have generated subcommands, and its help must list them.
+  // A command that takes no arguments may have generated subcommands, which its help must list.
   const mayHaveSubcommand = /^(?:[a-z]|-h$|--help$)/.test(rest[0] ?? '')
   return command.registeredArguments.length > 0 || !mayHaveSubcommand
 }

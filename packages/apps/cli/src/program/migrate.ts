@@ -4,7 +4,7 @@ import { clusterCommand, onCluster } from './shared.ts'
 
 const onlyLive = new Set(['bootstrap', 'timeout', 'commandConfig', 'fromConfig', 'output'])
 
-/** `takeOver` runs the command when `--live` is not given. It is passed in because it depends on broker code. */
+/** `takeOver` implements the command when `--live` is not given. It is passed in because it depends on broker code. */
 export function addMigrate(
   program: Command,
   takeOver: (options: Pick<LiveOptions, 'from' | 'dryRun'>) => Promise<number>

@@ -45,7 +45,7 @@ export async function onCluster(
 
 type ClusterCommand = (session: TerminalSession, ...args: never[]) => Promise<Report | void>
 
-/** Returns an action that loads a command's code, and calls it with the session, the arguments and the options. */
+/** Returns an action that loads a command and calls it with the session, the arguments and the options. */
 export function clusterAction(load: () => Promise<ClusterCommand>): (this: Command) => Promise<void> {
   return function () {
     const options = this.opts<ClusterOptions>()

@@ -7,7 +7,7 @@ export interface CheckResult {
   /** Names of the logs that remain to be checked, plus `metadata` until the metadata has been checked. */
   readonly pending: readonly string[]
   readonly served: Counts
-  /** The number of entries that were changed by clients or by timeouts after Kafka wrote this node's files. */
+  /** The number of entries that clients or timeouts have changed since Kafka wrote this node's files. */
   readonly changed: number
   readonly mismatches: readonly string[]
 }

@@ -23,7 +23,7 @@ const SHARE_UPDATE_TYPE = 1
 /** Transaction state names, indexed by the state code in the log records. */
 const transactionStates = ['Empty', 'Ongoing', 'PrepareCommit', 'PrepareAbort', 'CompleteCommit', 'CompleteAbort']
 
-/** Marks a key whose latest record the coordinator would skip. */
+/** Marks a key whose latest record would be skipped by the coordinator. */
 export interface SkippedRecord {
   readonly key: Buffer
   readonly offset: number
@@ -43,15 +43,18 @@ interface KeyedRecord {
   readonly offset: number
 }
 
-/** Replays one partition of a coordinator topic as Kafka does, and keeps the state that the check compares. */
+/** Replays one partition of a coordinator topic as Kafka would. Keeps only the state that will be verified. */
 export class EntryReplay {
   readonly #skipped = new Map<string, SkippedRecord>()
   readonly #topic: string
   readonly #decode: (key: Buffer, value: Buffer | null) => unknown
   readonly #entries = new Map<string, StoredEntry>()
-  /** The offsets that were written in open transactions, keyed by entry id and producer id. */
+  /** The offsets that belong to open transactions, keyed by entry id and producer id. */
   readonly #pending = new Map<string, Map<number, Entry>>()
-  /** Each key's latest record, if it supersedes all earlier ones. Most records therefore never have to be decoded. */
+  /**
+   * The latest record for each key, if it supersedes all earlier ones. Decoding is deferred, so most records never have
+   * to be decoded.
+   */
   readonly #deferred = new Map<string, Omit<KeyedRecord, 'key'>>()
   /** Keys that were written in a transaction. Their records and markers must be applied in order. */
   readonly #transactional = new Set<string>()

@@ -28,7 +28,7 @@ export interface LogInventory {
   readonly partition: number
   /** The partition's last leader epoch in Kafka. */
   readonly leaderEpoch: number
-  /** Every leader must have the records below this offset. */
+  /** Every leader must have all records before this offset. */
   readonly committedOffset: number
   readonly endOffset: number
   readonly wasLeader: boolean

@@ -13,7 +13,7 @@ export const coordinatorTopics: readonly string[] = [
 const groupTypes: Readonly<Record<number, GroupProtocol>> = { 2: 'classic', 3: 'consumer', 11: 'share' }
 const memberTypes: Readonly<Record<number, GroupProtocol>> = { 5: 'consumer', 10: 'share' }
 
-/** Returns the entry that a record sets, or undefined if its type is not checked (such as target assignments). */
+/** Returns the entry that a record updates, or undefined for unchecked record types such as target assignments. */
 export function entryKeyOf(topic: string, key: Buffer): EntryKey | undefined {
   const reader = new Reader(key)
   const type = reader.int16()

@@ -30,14 +30,17 @@ interface Finding {
   readonly mismatches: readonly string[]
 }
 
-/** A difference counts only after this many rounds, because a coordinator may expose uncommitted changes. */
+/** A difference is reported only after this many rounds, because a coordinator may expose uncommitted changes. */
 const ROUNDS_FOR_MISMATCH = 5
 
 /** The members of a classic group are stored in the group's record. */
 const recordIdOf = (entry: Entry): string =>
   entryId(entry.protocol === 'classic' ? { ...entry, kind: 'group', item: '' } : entry)
 
-/** Checks that the cluster serves the data from this node's Kafka files. Later changes by clients are allowed. */
+/**
+ * Checks that the cluster serves the data that is in this node's Kafka files. Changes that clients have made since the
+ * migration are tolerated.
+ */
 export class ServedCheck {
   lastProblem: string | undefined
   readonly #inventory: Inventory
@@ -68,7 +71,7 @@ export class ServedCheck {
     this.#finish(PENDING_METADATA, { served, ...finding })
   }
 
-  /** Checks each pending log whose leader responds. Call this repeatedly until no log is pending. */
+  /** Checks each pending log whose leader is reachable. Call this repeatedly until no logs are pending. */
   async checkLogs(): Promise<void> {
     const logs = this.#inventory.logs.filter((log) => this.#pending.has(logName(log)))
     for (const [leader, led] of groupBy(logs, (log) => this.#partitionOf(log)?.leader)) {

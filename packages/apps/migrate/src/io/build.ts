@@ -39,11 +39,11 @@ export interface Build {
   readonly records: Uint8Array | undefined
   readonly inventory: Inventory
   readonly random: Random
-  /** Called after the directories are locked and again before they are marked complete. It may throw to abort. */
+  /** Called after the directories are locked, and again before they are marked complete. Throwing aborts the build. */
   readonly check: () => Promise<void>
 }
 
-/** Builds the directories. They become valid once the last marker is durable, and are removed if the build fails. */
+/** Builds the directories, or removes them on failure. They become valid once the last marker file is durable. */
 export async function buildDirectories(build: Build): Promise<void> {
   const targets = build.dirs.map(({ path }) => gregorDirectoryOf(path))
   const created = targets.filter((target) => !existsSync(target))
@@ -166,7 +166,7 @@ async function copy(from: string, to: string): Promise<void> {
   await utimes(to, atime, mtime)
 }
 
-/** The marker is removed last, because without it the remaining files would look like unrelated data. */
+/** The marker file is removed last. Without it, the remaining files would look like unrelated data. */
 async function clear(target: string, { keepsMarker }: { readonly keepsMarker: boolean }): Promise<void> {
   const names = (await readdir(target)).filter((name) => !isIgnorableEntry(name) && name !== MARKER_FILE)
   await forEachBounded(names, CONCURRENT_LOGS, (name) => rm(join(target, name), { recursive: true }))

@@ -3,8 +3,9 @@ import { dirname, join, resolve } from 'node:path'
 import { siblingDirectory, nestedDirectory } from '../marker.ts'
 
 /**
- * Returns the path of the Gregor directory for a Kafka directory. The path may not exist yet. It is never a sibling of
- * a volume root, because it would then be on a different disk or be lost along with the container.
+ * Returns the path of the Gregor directory for a Kafka directory. The path may not exist yet. If the Kafka directory is
+ * the root of a volume, the result is not a sibling of it. A sibling would be on a different disk, or would be lost
+ * along with the container.
  */
 export function gregorDirectoryOf(kafkaDirectory: string): string {
   const [inside, beside] = [nestedDirectory(kafkaDirectory), siblingDirectory(kafkaDirectory)]

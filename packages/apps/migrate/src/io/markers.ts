@@ -22,8 +22,8 @@ export function hasRun(directory: string): boolean {
 }
 
 /**
- * True if Kafka has definitely never used this log directory. Gregor then uses the directory itself, because a sibling
- * of a new disk's mount point would be on a different disk.
+ * True if Kafka has definitely never used this log directory. In that case, Gregor stores its data in the directory
+ * itself. The directory may be the mount point of a new disk, and a sibling directory would not be on that disk.
  */
 export function isAddedLater(directory: string): boolean {
   if (existsSync(gregorDirectoryOf(directory))) return false

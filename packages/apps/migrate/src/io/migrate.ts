@@ -34,7 +34,7 @@ export async function migrate(node: KafkaNode, options: MigrateOptions): Promise
   }
 }
 
-/** Returns the progress of a migrated node's check, or undefined if an earlier release built its directories. */
+/** Returns the progress of the post-migration check, or undefined if an earlier release migrated the node. */
 export function checkResultOf({ metadataDir }: KafkaNode): Promise<CheckResult | undefined> {
   return readResult(gregorDirectoryOf(metadataDir))
 }

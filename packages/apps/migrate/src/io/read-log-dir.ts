@@ -122,7 +122,7 @@ function withoutOpenIndexes(files: FoundLog['files'], activeBase: number): Found
 /** The message format is never downgraded within a log, so it is enough to check the first batch of a segment. */
 async function formatOf(path: string): Promise<number> {
   const header = await readBytes(path, 0, BATCH_HEADER_BYTES)
-  // A preallocated segment starts with zeros.
+  // A preallocated segment that is still empty contains only zeros.
   return batchBytesOf(header) === BATCH_OVERHEAD_BYTES ? MAGIC_V2 : magicOf(header)
 }
 

@@ -20,8 +20,8 @@ export interface KafkaMetadata {
 const snapshotName = /^(\d{20})-(\d{10})\.checkpoint$/
 
 /**
- * Reads the newest snapshot and the log after it. Throws if data is torn or missing, because any record could have been
- * lost. A partially written last batch is allowed only while Kafka is running.
+ * Reads the newest snapshot and the log that follows it. Throws if any data is incomplete or missing, because there is
+ * no way to tell which records were lost. A partially written last batch is tolerated only if Kafka is still running.
  */
 export async function readMetadataLog(metadataDir: string, state: KafkaState): Promise<KafkaMetadata> {
   const directory = join(metadataDir, KAFKA_METADATA_DIRECTORY)

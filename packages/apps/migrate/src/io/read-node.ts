@@ -20,7 +20,7 @@ export interface FoundNode extends KafkaMetadata {
   readonly dirs: readonly FoundDir[]
 }
 
-/** The lock file that a running Kafka holds, if any. */
+/** Returns the lock file that a running Kafka process holds, if there is one. */
 export async function heldLock(node: KafkaNode): Promise<string | undefined> {
   for (const directory of kafkaDirectoriesOf(node)) {
     const lock = join(directory, LOCK_FILE)
@@ -94,13 +94,13 @@ async function clusterOf(directory: string, { nodeId }: KafkaNode): Promise<stri
   return values.get('cluster.id') ?? refuse(`${path} has no cluster.id. Restore the file`)
 }
 
-/** Allows for clock skew between hosts, and for records that were written while a slow copy was running. */
+/** The margin covers clock skew between hosts, as well as records that were written during a slow copy. */
 const marginMs = (fileBytes: number): number => 1_000 + fileBytes / 1_000
 
 /**
- * Distinguishes the original files of a killed Kafka node from a copy that was taken while Kafka was running. The
- * originals contain every acknowledged record, but a copy lacks the later records. The contents look the same. However,
- * the files in a copy either are hard links or were created after their last record was written.
+ * Distinguishes the original files of a killed Kafka node from a copy that was made while Kafka was running. The
+ * originals contain every acknowledged record, whereas a copy is missing the records that arrived later. The contents
+ * do not reveal the difference. However, a copied file is either a hard link or newer than its last record.
  */
 async function isOriginal({ lastWrite }: KafkaMetadata): Promise<boolean> {
   if (lastWrite === undefined) return false

@@ -1,4 +1,5 @@
-// Handles migrated Kafka directories at startup. This module is a broker's only entry point into the package.
+// Handles directories that were migrated from Kafka when a broker starts. Brokers use the package only through this
+// module.
 import { existsSync } from 'node:fs'
 import { readFile, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
@@ -42,7 +43,10 @@ export function settingsAfterMigration(
   return settings
 }
 
-/** Rejects Kafka's own directories before anything is written. Otherwise Kafka's records would appear to be lost. */
+/**
+ * Rejects directories that belong to Kafka, before anything is written. If Gregor ran on them, Kafka's records would
+ * appear to be lost.
+ */
 export function rejectKafkaDirectory({ logDirs, metadataDir }: Directories): void {
   // A Gregor topic could have the same name as Kafka's metadata log.
   if (existsSync(join(metadataDir, 'metadata'))) return
@@ -79,8 +83,8 @@ export async function openMigrated(
 }
 
 /**
- * Before its first start, a broker does not know which log directories it had when it ran Kafka. If one were missing,
- * the broker would become the leader of that directory's partitions with empty logs.
+ * Until its first start, a broker does not know which log directories it had under Kafka. If a directory were missing,
+ * the broker would become the leader of the partitions in it, but with empty logs.
  */
 function checkAllPresent({ logDirs, metadataDir }: Directories, origin: Origin): void {
   const there = [...new Set([metadataDir, ...logDirs])].filter(isBuilt)
@@ -109,7 +113,7 @@ async function dropWhatKafkaAdded(
   const path = join(dir, within)
   const found = await stat(path, { bigint: true }).catch(() => undefined)
   if (found === undefined || found.size <= bytes) return
-  // If the file no longer belongs to Kafka, Gregor has merged the two segments into a new file with the same name.
+  // If this is no longer Kafka's file, Gregor has merged the two segments into a new file with the same name.
   const isKafkas =
     (found.nlink > 1 && String(found.ino) === inode) ||
     (existsSync(join(dirname(path), offsetFileName(endOffset, LOG_SUFFIX))) &&

@@ -11,14 +11,14 @@ import { refuse } from '../refusal.ts'
 import { gregorDirectoryOf, isVolumeRoot } from './gregor-directory.ts'
 import { hasRun, kafkaLogEnd, readMarker } from './markers.ts'
 
-/** A Gregor directory counts as empty if it has only OS-created entries, lock files and unfinished marker files. */
+/** A Gregor directory is considered empty if it has only OS-created entries, lock files and unfinished marker files. */
 export const isIgnorableEntry = (name: string): boolean =>
   name === 'lost+found' || name.startsWith('.lock') || name === `${MARKER_FILE}.tmp`
 
 /**
- * The state left by earlier attempts. 'built' and 'in use' need no further work. 'outdated', 'unfinished' and
- * 'unchecked' directories are rebuilt, because they contain no records of their own. An 'unchecked' directory was built
- * by an earlier release that had no check.
+ * The state that earlier attempts left behind. 'built' and 'in use' need no further work. 'outdated', 'unfinished' and
+ * 'unchecked' directories are rebuilt, because they contain no records of their own. 'unchecked' means that the
+ * directory was built by an earlier release that did not have the post-migration check.
  */
 export type EarlierAttempt = 'none' | 'unfinished' | 'outdated' | 'unchecked' | 'built' | 'in use'
 
@@ -54,7 +54,7 @@ function nearestDirectory(kafkaDirectory: string): string {
 
 /**
  * Checks that the Gregor directory can be created. Returns whether files can be hard-linked into it. A dry run does not
- * attempt a link, so it cannot detect two separate mounts of the same file system.
+ * try to create a link, so it cannot detect that the directories are on separate mounts of the same file system.
  */
 export async function canLinkFrom(
   kafkaDirectory: string,
@@ -76,7 +76,7 @@ export async function canLinkFrom(
   return isLinked
 }
 
-/** The minimum space that a file or directory occupies, and the extra space that a broker needs at startup. */
+/** The minimum space that a file or directory occupies on disk, and the extra space that a broker needs at startup. */
 const BLOCK_BYTES = 4096
 const START_BYTES = 16 * 1024 * 1024
 
@@ -105,7 +105,7 @@ export async function checkFreeSpace(node: KafkaNode, plans: readonly DirPlan[],
   }
 }
 
-/** Adds notes about anything that will be slow or unexpected. */
+/** Adds a note for anything that will be slow or that may surprise the operator. */
 export async function noteCaveats(plans: readonly DirPlan[], findings: Findings): Promise<void> {
   for (const { path, target, canLink, logs } of plans) {
     if (target !== siblingDirectory(path)) {

@@ -39,7 +39,7 @@ const recordTypes: Readonly<Record<number, readonly [versionMax: number, apply: 
   29: [0, nothing] // UnregisterController
 }
 
-/** Record types that delimit a multi-batch metadata transaction (KIP-868). */
+/** The record types that mark the boundaries of a multi-batch metadata transaction (KIP-868). */
 const transaction = { begin: 23, end: 24, abort: 25 }
 const control = { snapshotFooter: 4, voters: 6 }
 const BATCH_BYTES_MAX = 64 * 1024 * 1024

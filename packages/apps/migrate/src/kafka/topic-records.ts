@@ -28,7 +28,7 @@ export function addPartition({ topics }: KafkaImage, reader: Reader, version: nu
   topic.partitions[index] = partition
 }
 
-/** The record contains only the changed fields, and no epochs. */
+/** The record contains only the fields that changed. It does not contain the epochs. */
 export function changePartition({ topics }: KafkaImage, reader: Reader): void {
   const index = reader.int32()
   const partition = topics.get(reader.uuid())?.partitions[index]

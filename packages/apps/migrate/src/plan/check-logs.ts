@@ -7,7 +7,7 @@ import { restartKafka } from '../refusal.ts'
 import type { FoundDir, FoundLog } from './found.ts'
 import { completeReplicas } from './import-partition.ts'
 
-/** Checks that a broker's logs match the metadata, because the cluster elects these replicas without verifying them. */
+/** Checks that a broker's logs match the metadata, because these replicas become leaders without further checks. */
 export function checkLogs(image: KafkaImage, nodeId: number, dirs: readonly FoundDir[], findings: Findings): void {
   const logs = dirs.flatMap((dir) => dir.logs)
   const byName = groupBy(logs, ({ name }) => name)
@@ -57,7 +57,7 @@ export function checkFormats(dirs: readonly FoundDir[], findings: Findings): voi
   }
 }
 
-/** Used instead of `checkLogs` while Kafka is running, because logs and metadata can change between reads. */
+/** Used instead of `checkLogs` while Kafka is running, because the logs and metadata can change at any time. */
 export function noteRunning(image: KafkaImage, findings: Findings): void {
   findings.note(
     'Kafka is running, so the figures will change. The logs are compared with the metadata only after Kafka has stopped'
@@ -70,8 +70,8 @@ export function noteRunning(image: KafkaImage, findings: Findings): void {
 }
 
 /**
- * Whether the log is newer than the metadata. That should be impossible. A broker acts only on what is in its own
- * metadata log, and it renames the directories of deleted topics immediately.
+ * Whether the log is newer than the metadata. This should be impossible, because a broker applies only the changes in
+ * its own metadata log, and it renames the directories of deleted topics immediately.
  */
 function isAheadOf({ topics }: KafkaImage, { topicId, partition, leaderEpoch, files }: FoundLog): boolean {
   const state = topicId === undefined ? undefined : topics.get(topicId)?.partitions[partition]
@@ -80,8 +80,8 @@ function isAheadOf({ topics }: KafkaImage, { topicId, partition, leaderEpoch, fi
 }
 
 /**
- * When Kafka swaps in a new segment, it first deletes the old segment that has the same name. If that file still
- * exists, all the other old segments exist too.
+ * When Kafka swaps in a new segment, it starts by deleting the old segment with the same name. If that segment still
+ * exists, so do all the other old segments.
  */
 function isHalfSwapped({ files }: FoundLog): boolean {
   return [...files.keys()].some((name) => name.endsWith(SWAP_SUFFIX) && !files.has(name.slice(0, -SWAP_SUFFIX.length)))

@@ -12,11 +12,14 @@ export interface FoundLog {
   readonly files: ReadonlyMap<string, number>
   /** The last leader epoch in the log, or -1 if there is none. */
   readonly leaderEpoch: number
-  /** Undefined if Kafka was killed, because the last segment may be torn. If Kafka is running, the high watermark. */
+  /**
+   * The log end offset or, if Kafka is running, the high watermark. Undefined if Kafka was killed, because the last
+   * segment may be incomplete.
+   */
   readonly endOffset: number | undefined
   /** The oldest message format in any segment of the log. */
   readonly magic: number
-  /** Comes from the log directory's checkpoint files. */
+  /** This value comes from the checkpoint files in the log directory. */
   readonly recoveryPoint: number
   readonly highWatermark: number
   readonly logStartOffset: number | undefined

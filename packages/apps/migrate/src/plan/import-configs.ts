@@ -104,8 +104,8 @@ function classifyConfig({ type, name: owner }: KafkaConfigs, name: string, text:
 }
 
 /**
- * Only the broker itself knows which of its log directories are volume roots. For other brokers, each directory is
- * therefore mapped to both possible paths.
+ * Only a broker itself knows which of its log directories are volume roots, so each directory of another broker is
+ * mapped to both possible paths.
  */
 function movedDirs(list: string, broker: string, { nodeId, targets }: ImportingNode): string {
   const moved = (dir: string): string | string[] =>
@@ -117,8 +117,8 @@ function movedDirs(list: string, broker: string, { nodeId, targets }: ImportingN
 const BALANCE_KEY = 'gregor.balance.enable'
 
 /**
- * Kafka never moves replicas automatically, and it does not record which replicas an operator placed. The balancer is
- * therefore disabled at first, unless the operator has configured it.
+ * Kafka never moves replicas automatically, and it does not record which replicas an operator placed manually. For that
+ * reason, the balancer starts out disabled unless the operator has configured it.
  */
 function keepPlacement({ brokers, configs }: KafkaImage, node: ImportingNode, findings: Findings): ConfigRecord[] {
   const defaults = configs.get(configKey(ConfigResourceType.broker, ''))?.values

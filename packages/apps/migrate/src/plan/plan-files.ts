@@ -21,7 +21,7 @@ export interface PlannedFile {
 export interface LogPlan {
   readonly log: FoundLog
   readonly files: readonly PlannedFile[]
-  /** The last segment, if it is hard-linked. In that case, Gregor appends to a new, empty segment. */
+  /** The last segment, if it is a hard link to Kafka's file. In that case, Gregor appends to a new, empty segment. */
   readonly borrowed: PlannedFile | undefined
 }
 
@@ -37,8 +37,8 @@ const COPIED_BYTES_MAX = 256 * 1024 * 1024
 const indexSuffixes = [OFFSET_INDEX_SUFFIX, TIME_INDEX_SUFFIX, TRANSACTION_INDEX_SUFFIX]
 
 /**
- * Decides whether each file is linked, copied or skipped. Gregor copies a linked file before modifying it, but Kafka
- * modifies files in place. A file is therefore linked only if Kafka would leave its bytes unchanged after a rollback.
+ * Decides whether to link, copy or skip each file. Gregor copies a linked file before modifying it, but Kafka modifies
+ * files in place. For that reason, a file is linked only if Kafka would not change it after a rollback.
  */
 export function planFiles(
   image: KafkaImage,
@@ -94,7 +94,8 @@ function planLog(
       ...(hasIndexes ? indexSuffixes.flatMap((suffix) => file(offsetFileName(base, suffix), how)) : [])
     ]
   })
-  // Gregor would mistake a producer snapshot inside the last segment for the end of the log.
+  // If a producer snapshot had an offset inside the last segment, Gregor would mistake that offset for the end of the
+  // log.
   const snapshots = offsetsOf(log, SNAPSHOT_SUFFIX)
     .filter(
       (offset) => offset === log.endOffset || (bases.includes(offset) && offset <= (log.endOffset ?? log.recoveryPoint))

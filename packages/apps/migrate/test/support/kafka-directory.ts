@@ -28,7 +28,7 @@ export interface DirectorySpec {
   readonly voters?: Buffer
   readonly quorumEpoch?: number
   readonly logs?: Readonly<Record<string, LogSpec>>
-  /** Defaults to a clean shutdown, with the same broker epoch as in the `broker` record. */
+  /** Defaults to a clean shutdown whose broker epoch matches the one in the `broker` record. */
   readonly ended?: 'killed' | { readonly brokerEpoch: number }
 }
 
@@ -46,7 +46,7 @@ const noProducers = Buffer.from('000148674bc700000000', 'hex')
 const control = (baseOffset: number, type: number, value: Buffer): Buffer =>
   buildRecordBatch({ baseOffset, control: true, records: [{ key: Buffer.from([0, 0, 0, type]), value, timestamp: 0 }] })
 
-/** Writes a log directory as Apache Kafka would leave it. */
+/** Creates a log directory that looks as if Apache Kafka had written it. */
 export async function writeKafkaDirectory(dir: string, spec: DirectorySpec): Promise<void> {
   const { nodeId = 1, logs = {}, ended = { brokerEpoch: 10 + nodeId } } = spec
   await mkdir(dir, { recursive: true })

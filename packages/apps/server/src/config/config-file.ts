@@ -55,7 +55,7 @@ export function readConfigFile(file: string, text: string, sources: VariableSour
   return checkProperties(file, resolveVariables(parseProperties(text), sources))
 }
 
-/** An unknown key gets a warning that suggests the closest known key. If a key is set twice, the last value wins. */
+/** Warns about each unknown key and suggests the closest known key. If a key is set twice, the last value wins. */
 export function checkProperties(file: string, resolved: ReturnType<typeof resolveVariables>): ConfigFile {
   const properties = new Map<string, Property>()
   const warnings: string[] = []

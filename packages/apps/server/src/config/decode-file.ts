@@ -3,8 +3,8 @@ import { isUtf8 } from 'node:buffer'
 const byteOrderMark = '\ufeff'
 
 /**
- * Decodes a config file as UTF-8 or as UTF-16, which PowerShell writes. Falls back to Latin-1, which is Java's encoding
- * for properties. Removes the byte-order mark, so that it does not become part of the first key.
+ * Decodes a config file as UTF-8 or as UTF-16 (which PowerShell writes). Falls back to Latin-1, the encoding that Java
+ * uses for properties files. Removes the byte-order mark, so that it does not become part of the first key.
  */
 export function decodeConfigFile(bytes: Buffer): string {
   const text = bytes.toString(encodingOf(bytes))
@@ -13,7 +13,7 @@ export function decodeConfigFile(bytes: Buffer): string {
 
 function encodingOf(bytes: Buffer): 'utf16le' | 'utf8' | 'latin1' {
   const [first, second] = bytes
-  // Without a byte-order mark, UTF-16 is recognized by the zero byte in an ASCII character.
+  // If there is no byte-order mark, detect UTF-16 from the zero byte that it uses in every ASCII character.
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf16le'
   if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) {
     // Node can decode only little-endian UTF-16.

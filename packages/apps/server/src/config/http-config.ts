@@ -10,8 +10,8 @@ export function clientPortsOf(values: BrokerConfigValues): ReadonlyMap<number, s
 }
 
 /**
- * Returns the Kafka listeners whose security settings apply to HTTP. By default, these are the strictest listeners,
- * because a less secure listener is usually meant for a few trusted clients.
+ * Returns the Kafka listeners whose security settings also apply to HTTP. By default, these are the most secure
+ * listeners, because a less secure listener is usually meant for a few trusted clients.
  */
 export function readHttpListeners(
   config: BrokerConfig,

@@ -52,7 +52,7 @@ export interface NodeConfig {
   readonly logDirs: readonly string[]
   readonly metadataDir: string
   readonly rack: string | undefined
-  /** Undefined if the admin server is disabled. If the config file sets the port (`asked`), that port must be free. */
+  /** Undefined if the admin server is disabled. `asked` means that the config sets the port, so it must be free. */
   readonly admin: { readonly host: string; readonly port: number; readonly asked: boolean } | undefined
   readonly values: BrokerConfigValues
   readonly broker: BrokerConfig
@@ -312,7 +312,7 @@ function loneVoter(
   return voter?.port === rpc.port && isThisHost(voter.host, rpc) ? voter : undefined
 }
 
-/** Does not resolve host names. If a host is not recognized here, it is queried once the node is running. */
+/** This check does not resolve host names. Any host that it does not recognize is queried after startup. */
 function isThisHost(host: string, rpc: ListenerAddress): boolean {
   if (isLoopback(host) || host === rpc.host || host === hostname()) return true
   return Object.values(networkInterfaces()).some((addresses) => addresses?.some(({ address }) => address === host))

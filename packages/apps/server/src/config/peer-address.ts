@@ -1,7 +1,7 @@
 import type { BrokerConfigValues } from '@gregor/config'
 import type { ListenerAddress } from './listeners.ts'
 
-/** This offset is large enough to avoid the client ports of other brokers on the same host. */
+/** This port offset is large enough to avoid collisions with the client ports of other brokers on the same host. */
 const PORT_OFFSET = 10_000
 const PORT_MAX = 65_535
 
@@ -14,7 +14,7 @@ export interface DefaultPeerListener {
 
 /**
  * Kafka brokers communicate over a client port, so Kafka's sample `broker.properties` has no inter-node listener.
- * Gregor brokers need a separate port, which this function chooses.
+ * Gregor brokers need a separate port, so this function picks one.
  */
 export function defaultPeerListener(
   name: string,

@@ -18,15 +18,15 @@ export function peerTlsValues(
 }
 
 /**
- * Returns the other principals that may act as nodes. Undefined means that any trusted certificate is accepted. In
- * Kafka, nodes need the ClusterAction permission. Until the ACLs are loaded, only super users have it.
+ * Returns the other principals that may act as nodes, or undefined if any trusted certificate is accepted. In Kafka,
+ * nodes need the ClusterAction permission. Until the ACLs are loaded, only super users have that permission.
  */
 export function namedNodes(values: BrokerConfigValues): ReadonlySet<string> | undefined {
   const users = superUsersOf(values['super.users'])
   return users.size === 0 && values['authorizer.class.name'] === '' ? undefined : users
 }
 
-/** Warns about insecure inter-node settings, because any accepted peer can read and change everything. */
+/** Warns about insecure inter-node settings, because any peer that is let in can read and change everything. */
 export function peerWarnings(options: {
   readonly config: BrokerConfig
   readonly listener: PeerListener

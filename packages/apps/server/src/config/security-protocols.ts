@@ -18,7 +18,7 @@ export function readSecurityProtocols(options: {
   const allPlaintext = names.every((name) => (given.get(name) ?? 'PLAINTEXT') === 'PLAINTEXT')
   const found = new Map<string, SecurityProtocol>()
   for (const name of names) {
-    // Kafka rejects a map without these entries, but Gregor has always accepted such files for plaintext clusters.
+    // Kafka rejects a protocol map that lacks these entries, but Gregor has always accepted one for plaintext clusters.
     const mayBeMissing = allPlaintext && (name === peers || name === 'PLAINTEXT')
     const text = given.get(name) ?? (mayBeMissing ? 'PLAINTEXT' : undefined)
     const protocol = securityProtocols.find((known) => known === text)

@@ -13,7 +13,7 @@ interface Findings {
   readonly warn: (message: string) => void
 }
 
-/** If a Kafka config file enables tiered storage but names no bucket, it is accepted and tiered storage stays off. */
+/** A Kafka config file that enables tiered storage without a bucket is accepted, but tiered storage stays disabled. */
 export function checkTierConfig(config: BrokerConfig, findings: Findings): BrokerConfig {
   const { values, explicit } = config
   const own = [...explicit.keys()].find((key) => key.startsWith('gregor.tier.'))
@@ -38,7 +38,7 @@ function checkLocation({ values }: BrokerConfig, { reject }: Findings): void {
   if (endpoint === undefined || !URL.canParse(endpoint)) {
     reject(ENDPOINT, 'is required: the URL of the object store, as in https://s3.eu-west-1.amazonaws.com')
   }
-  // Object keys with such segments cannot be expressed as URLs.
+  // An object key that contains a `.` or `..` segment cannot be expressed as a URL.
   if (/(?:^|\/)\.\.?(?:\/|$)/.test(values['gregor.tier.prefix'])) {
     reject('gregor.tier.prefix', 'must not contain . or .. as a path segment')
   }

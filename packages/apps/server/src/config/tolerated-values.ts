@@ -3,9 +3,9 @@ import { brokerKey, parseConfigValue } from '@gregor/config'
 interface Tolerance {
   /** The consequence that the warning describes. */
   readonly effect: string
-  /** Selects the values to tolerate. Defaults to all values. */
+  /** Selects the values that are tolerated. By default, all values are. */
   readonly applies?: (text: string) => boolean
-  /** Returns the part of the value that is still used. By default, the whole value is ignored. */
+  /** Returns the part of the value that still takes effect. By default, the whole value is ignored. */
   readonly keep?: (text: string) => string
 }
 
@@ -16,8 +16,8 @@ const overrides = 'max.connections.per.ip.overrides'
 const isAllowed = (name: string, text: string): boolean => parseConfigValue(brokerKey(name)!, text).ok
 
 /**
- * Values that Gregor cannot use, although Kafka or Gregor's first release accepts them. None of them affects security,
- * so they cause a warning instead of preventing startup.
+ * Values that Gregor cannot use, even though Kafka or Gregor's first release accepts them. None of them affects
+ * security, so they cause a warning instead of a startup failure.
  */
 const tolerances = new Map<string, Tolerance>([
   ['replica.selector.class', { effect: 'Gregor cannot load Java classes, so consumers read from the leader' }],

@@ -46,7 +46,7 @@ export function readHostConfig(
   return { file: first, processes, warnings: [...warnings] }
 }
 
-/** Having too few cores causes only a warning. All brokers must start anyway, because each of them stores data. */
+/** Too few cores is only a warning. Each broker holds some of the data, so all of them must start regardless. */
 export function warnOfCores({ processes: { length } }: Pick<HostConfig, 'processes'>, cores: number): string[] {
   if (length <= cores) return []
   return [

@@ -64,7 +64,10 @@ function readinessOf(responses: BrokerResponses): AdminResponse {
   return { status: 503, text: lines.join('') }
 }
 
-/** Only one broker has the data, so the lowest status wins. For example, "no such group" overrides "wrong broker". */
+/**
+ * Only one broker has the data, so the response with the lowest HTTP status is used. For example, "no such group" takes
+ * precedence over "wrong broker".
+ */
 function bestOf(responses: BrokerResponses): AdminResponse {
   return responses.toSorted((a, b) => a.status - b.status)[0]!
 }

@@ -12,7 +12,7 @@ export interface HostedBrokerPorts {
   readonly logger: Logger
 }
 
-/** Prometheus times out after 10 s. Give up on a frozen process before then, or the whole scrape would fail. */
+/** Prometheus times out after 10 s. Stop waiting for a frozen process before that, or the whole scrape would fail. */
 const RESPONSE_TIMEOUT_MS = 8_000
 /** A balance plan takes longer, because the controller first queries all brokers. */
 const PLAN_MS = 60_000
@@ -51,7 +51,7 @@ export class HostedBroker {
     const process = startProcess(this.#config)
     this.#process = process
     void process.ended.then((end) => {
-      // If the process is no longer the current one, it was stopped intentionally.
+      // If this is no longer the current process, it was stopped on purpose.
       if (this.#process === process) this.#ended(end, clock.monotonicMs() - startedMs)
     })
     const serves = process.ready.then(() => {

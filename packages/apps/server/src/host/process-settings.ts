@@ -4,7 +4,7 @@ import { BROKERS_DIRECTORY } from '@gregor/log'
 import type { NodeConfig } from '../config/node-config.ts'
 import { portStep } from './port-step.ts'
 
-/** The settings that differ from those of the first process. An undefined value unsets the key. */
+/** The settings in which a process differs from the first process. A value of undefined removes the key. */
 export type ProcessSettings = ReadonlyMap<string, string | undefined>
 
 /** Returns the node id of the process with this 0-based index. */

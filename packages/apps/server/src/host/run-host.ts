@@ -61,7 +61,7 @@ export async function runHost(file: string, host: HostConfig): Promise<number> {
   const log = new LogLimiter(logger, nodeClock)
   const admin = adminServerOf(host, supervisor, log)
   try {
-    // The admin port is mandatory here, because every broker has been configured to report this port.
+    // The admin port is mandatory here, because every broker has been configured to advertise it.
     await startAdmin(admin, { ...host.file, admin: host.file.admin && { ...host.file.admin, asked: true } }, log)
   } catch (error) {
     admin.close()

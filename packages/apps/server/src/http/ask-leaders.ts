@@ -38,7 +38,7 @@ interface Report<Query, Part> extends Pick<Route, 'path' | 'doc' | 'permission'>
   readonly join: (parts: readonly Part[]) => object
 }
 
-/** Returns two routes. The public one assembles the report, and the internal one returns a single leader's part. */
+/** Returns two routes. The public route assembles the report from the parts that the internal route returns. */
 export function reportRoutes<Query, Part>({
   parseQuery,
   brokersFor,

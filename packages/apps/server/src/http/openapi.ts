@@ -34,7 +34,7 @@ export function openApi(operations: readonly Operation[]): object {
     openapi: '3.1.0',
     info: { title: 'Gregor admin API', version, license: { name: 'Apache-2.0', identifier: 'Apache-2.0' } },
     servers: [{ url: '/', description: 'The admin port of any broker.' }],
-    // The empty requirement covers clusters that use client certificates or no authentication.
+    // The empty security requirement applies to clusters that use client certificates or have no authentication.
     security: [{}, { basic: [] }, { bearer: [] }],
     paths,
     components: {
@@ -62,7 +62,7 @@ function entryOf(operation: Operation): object {
         description,
         schema
       })),
-    // A POST always needs a body, because the content type proves that the request is not a cross-site form submission.
+    // A POST always needs a body, because its content type proves that the request is not a cross-site form submission.
     ...((inBody.length > 0 || method === 'POST') && {
       requestBody: { required: true, content: jsonOf({ ...objectOf(inBody), additionalProperties: false }) }
     }),

@@ -13,14 +13,14 @@ export interface AdminHttpOptions {
   /** Handles all other paths. Resolves with an error response if it cannot serve the request. */
   readonly serve: (exchange: NodeExchange) => Promise<AdminResponse | void>
   /**
-   * Passes a connection to another process, along with the bytes read so far. This is used for paths other than metrics
-   * and health. Returns false if no process is available.
+   * Passes a connection to another process, along with the bytes that were already read. Connections for metrics and
+   * health checks are not passed on. Returns false if no process is available.
    */
   readonly handOver?: (socket: Socket, first: Buffer) => boolean
   /** Ports that are intended for clients rather than only for metrics. */
   readonly clientPorts: readonly number[]
   readonly connectionsMax: number
-  /** If a Kafka client connects here by mistake, these addresses are suggested, such as PLAINTEXT://broker:9092. */
+  /** The addresses to suggest if a Kafka client connects to this port by mistake, such as PLAINTEXT://broker:9092. */
   readonly kafkaAddresses: readonly string[]
   readonly log: LogLimiter
 }
@@ -56,12 +56,13 @@ export class AdminHttp {
     this.#http = createServer({ ...limits, keepAliveTimeout: KEEP_ALIVE_MS }, (request, response) =>
       this.#take(request, response)
     )
-    // This server never listens, but Node enforces its timeouts only after a 'listening' event.
+    // This server never listens on a port, but Node enforces a server's timeouts only after a 'listening' event.
     this.#http.emit('listening')
   }
 
   async listen(address: HostPort): Promise<number> {
-    // With a minimal buffer, the socket stops after one read. Any further bytes would be lost in a handover.
+    // A minimal buffer makes the socket stop after one read. Any further bytes would be lost when the connection is
+    // passed to another process.
     const buffer = this.#options.handOver === undefined ? {} : { highWaterMark: 1 }
     const listener = createTcpServer({ ...buffer, noDelay: true, keepAlive: true }, (socket) => this.accept(socket))
     await new Promise<void>((resolve, reject) => {

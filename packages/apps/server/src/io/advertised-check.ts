@@ -3,12 +3,12 @@ import type { Logger } from '@gregor/base'
 import type { Endpoint } from '@gregor/metadata'
 import { endpointText } from '../node/listen-problem.ts'
 
-/** Roughly the default connection timeout of clients. */
+/** This roughly matches the default connection timeout of Kafka clients. */
 const CONNECT_MS = 5_000
 
 /**
- * Warns about advertised listeners that this broker cannot reach. That is not an error, because an address may work
- * only from outside. For example, a load balancer may not route traffic back to the host that sent it.
+ * Warns about advertised listeners that this broker cannot reach. This is not an error, because an address may be
+ * reachable only from other hosts. For example, a load balancer may not route traffic back to the host that sent it.
  */
 export async function warnOfUnreachable(endpoints: readonly Endpoint[], logger: Logger): Promise<void> {
   await Promise.all(

@@ -6,9 +6,9 @@ const FIRST_AFFECTED_MAJOR = 25
 let isSet = false
 
 /**
- * Node 26.15.1 aborts with "Lazy deopt after a fast API call with return value is unsupported" if a garbage collection
- * inside `Buffer.copy` discards the optimized code of the caller. This function stops V8 from compiling such calls, in
- * all threads of the process.
+ * Node 26.15.1 aborts if a garbage collection inside `Buffer.copy` discards the caller's optimized code. The error is
+ * "Lazy deopt after a fast API call with return value is unsupported". This function stops V8 from compiling such calls
+ * in any thread of the process.
  *
  * Call this after the code is loaded but before it becomes hot. V8 rejects cached code once a flag has changed.
  */

@@ -4,8 +4,8 @@ import type { NodeConfig } from '../config/node-config.ts'
 import { clientListenFailure, peerListenFailure } from '../node/listen-problem.ts'
 
 /**
- * Rejects if this node cannot listen on its ports. The node binds them only after it has opened its directories and
- * joined the cluster. This check reports the problem earlier.
+ * Rejects if this node cannot listen on its ports. This check reports the problem early, because the node does not bind
+ * the ports until it has opened its directories and joined the cluster.
  */
 export async function checkPorts({ rpc, clientListeners }: Pick<NodeConfig, 'rpc' | 'clientListeners'>): Promise<void> {
   const probes: Server[] = []

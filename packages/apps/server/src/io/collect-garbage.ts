@@ -8,7 +8,7 @@ import { nodeClock } from './node-ports.ts'
 /** How often buffer memory is checked. The longer interval applies while usage is low. */
 const POLL_INTERVAL_MS = 100
 const IDLE_POLL_INTERVAL_MS = 400
-/** Garbage collection is forced once the pool has dropped this many bytes, because an idle process never runs it. */
+/** An idle process never collects garbage, so a collection is forced once the pool has released this many bytes. */
 const TRIMMED_BYTES_MIN = 8 * 1024 * 1024
 
 /** For the lifetime of the process, triggers garbage collection whenever buffer memory approaches `bytesMax`. */

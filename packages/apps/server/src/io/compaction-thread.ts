@@ -26,7 +26,7 @@ export class CompactionThread {
   readonly open: OpenCompactionPass = (options) => {
     const thread = this.#thread
     const pass = ++this.#passes
-    // A failure here can be ignored, because the next call fails too.
+    // A failure here can be ignored, because the next call will fail too.
     thread.ask({ pass, begin: options }, [options.aborted.buffer, options.producers.buffer]).catch(() => {})
     return {
       async noteKeys(batches) {

@@ -11,7 +11,7 @@ export function onHangup(actions: { readonly closed: () => void; readonly reload
       actions.reload()
       return
     }
-    // On exit, Node resets any terminals that are still open. It aborts if one of them no longer exists.
+    // On exit, Node resets any terminals that are still open, and it crashes if one of them no longer exists.
     process.once('exit', () => terminals.forEach((descriptor) => closeSync(descriptor)))
     actions.closed()
   })

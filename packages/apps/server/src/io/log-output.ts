@@ -4,7 +4,7 @@ import { isatty } from 'node:tty'
 
 /** The maximum number of bytes to buffer for a slow log reader. Any further lines are dropped. */
 const WAITING_BYTES_MAX = 1 << 20
-/** How long the process delays its exit if the output is not being read. */
+/** How long the process waits before exiting if nothing is reading its output. */
 const CLOSE_MS = 1_000
 
 /** Never throws or blocks: a log line may be lost, but the broker keeps running. */

@@ -6,7 +6,7 @@ export function openFilesLimit(): number {
   return limit > 0 ? limit : Infinity
 }
 
-/** Parses "Max open files  1024  4096  files" on Linux, which is 100 times faster than a diagnostic report. */
+/** On Linux, parsing "Max open files  1024  4096  files" is 100 times faster than generating a diagnostic report. */
 function fromProc(): string | undefined {
   try {
     return /^Max open files\s+(\S+)/m.exec(readFileSync('/proc/self/limits', 'latin1'))?.[1]
@@ -22,7 +22,8 @@ interface ReportedLimits {
 function fromReport(): number | string | undefined {
   const report: { excludeNetwork?: boolean; getReport(): object } = process.report
   const { excludeNetwork } = report
-  // Without this option, the report would resolve the name of every host that the process is connected to.
+  // Without this option, generating the report would trigger a DNS lookup for every host that the process is connected
+  // to.
   report.excludeNetwork = true
   const { userLimits } = report.getReport() as ReportedLimits
   report.excludeNetwork = excludeNetwork ?? false

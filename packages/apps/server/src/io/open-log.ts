@@ -45,8 +45,8 @@ export function explained(error: unknown): string {
 }
 
 /**
- * Includes the stack trace for unexpected errors, because it helps with bug reports. For errors that an operator can
- * fix, the trace would obscure the advice, so it appears only with GREGOR_LOG_LEVEL=debug.
+ * Includes the stack trace for unexpected errors, because it helps with bug reports. If an operator can fix the error,
+ * the trace would obscure the advice, so it is included only with GREGOR_LOG_LEVEL=debug.
  */
 export function traceOf(error: unknown): object {
   const unexpected = [TypeError, RangeError, ReferenceError, InvariantError].some((kind) => error instanceof kind)

@@ -12,7 +12,7 @@ export interface PrometheusMetrics extends Metrics {
   readonly collectedMs: () => number
 }
 
-/** The approximate number of series to format at a time. In between, the event loop can serve requests. */
+/** The approximate number of series to format before yielding, so that the event loop can serve requests. */
 const SERIES_PER_YIELD = 500
 
 /**
@@ -29,7 +29,7 @@ export interface PrometheusMetricsOptions {
 }
 
 /**
- * All metrics in `tables` exist from the start, so that dashboards find every series. prom-client provides the Node
+ * All metrics in `tables` exist from startup, so that dashboards can find every series. prom-client provides the Node
  * process metrics. The broker's own series use `MetricFamily` instead, because prom-client looks up the labels on every
  * increment and reformats them on every scrape.
  */
@@ -67,7 +67,7 @@ export function createPrometheusMetrics({ tables, clock, ofProcess }: Prometheus
     remove(definition, labels) {
       const family = familyOf(definition)
       family.remove(labels)
-      // Client metrics are removed once they have no series. Declared metrics are kept, so that dashboards find them.
+      // A client metric is removed once it has no series. Declared metrics are kept, so that dashboards can find them.
       if (family.size === 0 && !declared.has(definition.name)) families.delete(definition.name)
     },
     async scrape() {

@@ -40,11 +40,11 @@ export class Recorder {
   constructor(node: RunningNode, metrics: PrometheusMetrics) {
     this.#node = node
     this.metrics = metrics
-    // Corruption is often detected during startup and should appear in the first sample.
+    // Corruption is often detected during startup, and the first sample should include it.
     this.#before = { atMs: nodeClock.monotonicMs(), totals: { ...this.#totals(), damages: 0 } }
     this.#timer = this.#schedule()
     this.#unsubscribe = node.controller.onDelta((delta, image) => {
-      // A node that is catching up replays old changes, so no timestamp is recorded for those changes.
+      // A node that is catching up replays old changes, so do not record the current time for them.
       if (node.readiness.ready) this.onsets.apply(delta, image, nodeClock.wallMs())
       else for (const id of delta.brokers) this.onsets.fencedMs.delete(id)
     })
@@ -92,7 +92,8 @@ export class Recorder {
     try {
       this.metrics.collect(freshMs)
     } catch {
-      // Gauges that read files keep their old values if no descriptor is free. The console reports the shortage.
+      // If no file descriptor is available, the gauges that read files keep their previous values. The console reports
+      // the shortage.
     }
   }
 

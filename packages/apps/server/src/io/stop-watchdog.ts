@@ -33,10 +33,10 @@ export interface StopWatchdogOptions {
 }
 
 /**
- * Kills this process if it stays suspended (SIGSTOP) for `stoppedMs`. By then, other brokers lead its partitions, but
- * its connections are still open, so its clients would wait until they timed out. The watchdog does not react to
- * slowness, such as a busy machine or a slow disk. It does not react to Ctrl-Z in a terminal either, because Ctrl-Z
- * stops the watchdog too. The watchdog requires Linux and bash, and logs a message if it cannot run.
+ * Kills this process if it stays suspended (SIGSTOP) for `stoppedMs`. By then, other brokers have taken over its
+ * partitions. Its connections are still open, however, so its clients would wait until they time out. The watchdog does
+ * not react to slowness, such as a busy machine or a slow disk. It does not react to Ctrl-Z in a terminal either,
+ * because Ctrl-Z also stops the watchdog. The watchdog requires Linux and bash. If it cannot run, a message is logged.
  */
 export function startStopWatchdog({ stoppedMs, nodeId, logger }: StopWatchdogOptions): void {
   if (stoppedMs === 0) return
@@ -52,7 +52,7 @@ export function startStopWatchdog({ stoppedMs, nodeId, logger }: StopWatchdogOpt
     env: { ...process.env, TZ: 'UTC', LC_ALL: 'C' }
   })
   watchdog.on('error', ({ message: reason }) => unwatched(reason))
-  // Neither the watchdog nor its input keeps this process alive.
+  // The watchdog and its input pipe must not keep this process alive.
   watchdog.unref()
   const input = watchdog.stdin as Socket | null
   input?.on('error', () => {})

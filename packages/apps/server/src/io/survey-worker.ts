@@ -3,12 +3,12 @@ import { join } from 'node:path'
 import { parentPort } from 'node:worker_threads'
 import type { SurveyReply, SurveyedNames } from './survey-threads.ts'
 
-/** At startup, small files are needed in full, but only the beginning of a large file is needed. */
+/** Startup reads small files in full, but needs only the beginning of a large file. */
 const HEAD_BYTES_MAX = 4096
 /** In a directory with thousands of files, only the newest files are read. Their names sort last. */
 const HEADS_PER_DIRECTORY = 16
 
-/** The worker of `SurveyThreads`. Synchronous I/O is harmless here, and is ten times cheaper than the thread pool. */
+/** The worker for `SurveyThreads`. Synchronous I/O is harmless here and ten times cheaper than the thread pool. */
 const port = parentPort!
 const buffer = Buffer.alloc(HEAD_BYTES_MAX)
 

@@ -15,7 +15,7 @@ export interface UnexpectedClientsOptions {
 const portText = (port: number): string =>
   `port ${port}, which carries gRPC traffic between the nodes of the cluster (controller.listener.names)`
 
-/** If a client connects to the inter-node port by mistake, logs the kind of client and the correct address. */
+/** Warns when a client connects to the inter-node port by mistake, giving the client type and the correct address. */
 export function warnOfUnexpectedClients({
   port,
   listener,

@@ -11,7 +11,7 @@ export class WorkerThread<Task, Reply> {
   readonly #idleMs: number
   #worker: Worker | undefined
   #idle: NodeJS.Timeout | undefined
-  /** Calls sent to the worker, which responds in order. */
+  /** The pending calls to the worker thread. The thread responds to them in order. */
   #calls: Call<Reply>[] = []
 
   /** `entry` is the worker's file. An idle thread exits after `idleMs` to free its memory. */
@@ -56,7 +56,7 @@ export class WorkerThread<Task, Reply> {
     this.#idle = setTimeout(() => this.#end(), this.#idleMs).unref()
   }
 
-  /** Drops the worker immediately, so that a new thread handles any message that is sent while it exits. */
+  /** Drops the worker immediately, so that any message that is sent while it is exiting goes to a new thread. */
   #end(): void {
     void this.#worker?.terminate()
     this.#worker = undefined
@@ -70,6 +70,6 @@ export class WorkerThread<Task, Reply> {
   }
 }
 
-/** A worker's file is next to the importing file, both in the compiled output and in the bundle. */
+/** A worker's file is always next to the file that imports it, both in the compiled output and in the bundle. */
 export const workerFile = (importer: string, name: string): URL =>
   new URL(importer.endsWith('.cjs') ? `./${name}.cjs` : `./${name}.js`, importer)

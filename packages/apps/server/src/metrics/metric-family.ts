@@ -102,7 +102,7 @@ export class MetricFamily {
     return series
   }
 
-  /** Missing labels are omitted. As in Kafka, a metric can therefore have both a total and per-topic series. */
+  /** Missing labels are omitted, so a metric can have a series for the total as well as one per topic, as in Kafka. */
   #keyOf(labels: Labels): string {
     return (this.definition.labels ?? []).map((name) => labels[name] ?? '').join('\u0000')
   }
@@ -131,7 +131,7 @@ function escaped(value: string): string {
   return value.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n')
 }
 
-/** A series that takes one line. Its prefix is formatted lazily, because new topics can add thousands of series. */
+/** A series with one line of output. The prefix is formatted lazily, since new topics can add thousands of series. */
 class SingleLineSeries {
   readonly #name: string
   readonly #labels: Labels

@@ -1,7 +1,7 @@
 import { defineMetrics } from '@gregor/base'
 
 /**
- * Process metrics in addition to those from prom-client. One event loop does the work of both Kafka's network threads
+ * The process metrics that prom-client does not provide. One event loop does the work of both Kafka's network threads
  * and its request handlers, so the two idle metrics have the same value.
  */
 export const processMetrics = defineMetrics({

@@ -8,8 +8,8 @@ type Controller = Pick<ControllerNode, 'image' | 'onDelta' | 'quorumStatus'>
 const keyOf = ({ topicId, partition }: PartitionImage): string => `${topicId}-${partition}`
 
 /**
- * Tracks whether a node has caught up since it started or was fenced. Once it has caught up, it is safe to stop the
- * next node. Readiness probes use the result, and clients bootstrap only from ready nodes. The check therefore ignores
+ * Tracks whether a node has caught up since it was started or fenced. Once it has, it is safe to stop the next node.
+ * Readiness probes use the result, and clients bootstrap only from ready nodes. For that reason, the check ignores
  * conditions that could make all nodes unready at once: replicas that fall behind later, replicas that are being added,
  * and leaderless partitions. A leaderless partition may be waiting for a node that has not started yet.
  */

@@ -2,7 +2,7 @@ import { planMemory } from '@gregor/kafka-api'
 import type { BrokerConfigValues } from '@gregor/config'
 import type { CleanerSettings } from '@gregor/log'
 
-/** With less memory, a topic with a million keys would have to be read dozens of times. */
+/** With less memory, the cleaner would have to read a topic with a million keys dozens of times. */
 const KEY_BYTES_MIN = 1024 * 1024
 
 /** Caps `log.cleaner.dedupe.buffer.size` according to the broker's memory limit. */

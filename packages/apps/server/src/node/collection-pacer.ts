@@ -1,12 +1,16 @@
-/** A garbage collection is triggered only after buffers have reached this fraction of their memory limit. */
+/** A garbage collection is triggered only once buffer memory has reached this fraction of its limit. */
 const FULL = 3 / 4
 
-/** The fraction of the limit to allocate between collections. Without it, live buffers would cause constant GC. */
+/**
+ * The fraction of the limit that must be allocated between two collections. Without this minimum, a large amount of
+ * live buffer memory would cause constant garbage collection.
+ */
 const GROWTH = 1 / 8
 
 /**
  * Decides when buffer usage should trigger a garbage collection. V8 considers only the object heap and its size after
- * the last collection. On its own, V8 would let the buffers of completed requests grow to several times the limit.
+ * the last collection. If V8 decided alone, the buffers of completed requests would accumulate to several times the
+ * limit.
  */
 export class CollectionPacer {
   readonly #bytesMax: number

@@ -39,7 +39,7 @@ export interface NodeResources {
 interface NodeCallbacks {
   /** Returns undefined while the client listeners are open. */
   readonly whyNotServing: () => string | undefined
-  /** The last metadata index that the broker has applied to the partitions that it leads. */
+  /** The index of the last metadata entry that the broker has applied in its role as partition leader. */
   readonly servedIndex: () => number
   readonly onMetadata: (delta: MetadataDelta) => void
 }
@@ -75,7 +75,7 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
   const peers = platform.createPeers(identity)
   const server = platform.createPeerServer({ ...config.rpc, identity })
   const detector = new FailureDetector()
-  // Clients are not directed to the peer while the controller is checking whether the peer is alive.
+  // Do not direct clients to the peer while the controller is checking whether it is alive.
   const onPeerLost = (peer: BrokerId): void => broker.peerLost(peer, client.reportPeerDown(peer))
   const controller: ControllerNode = createControllerNode({
     ...platformFor(platform, 'controller'),
@@ -103,7 +103,8 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
       previousBrokerEpoch: logs.cleanShutdownEpoch,
       storageId: identities.storageId
     }),
-    // Clients are directed to this broker once it is unfenced, so the controller must wait until the broker is ready.
+    // Clients are directed to this broker as soon as it is unfenced, so the controller must not unfence it until it is
+    // ready.
     appliedIndex: node.servedIndex,
     lacksRoom: () => logs.isShort,
     isCordoned: () => logs.isCordoned,

@@ -4,7 +4,7 @@ import type { MetadataImage } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { OffsetSpec, type Replicas } from '@gregor/replication'
 
-/** Wraps an internal topic, such as `__consumer_offsets`, as a coordinator's log. It writes with acks=all. */
+/** Adapts an internal topic, such as `__consumer_offsets`, for use as a coordinator's log. Writes use acks=all. */
 export function coordinatorLog(
   topic: string,
   image: MetadataImage,

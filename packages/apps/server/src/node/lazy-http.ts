@@ -48,7 +48,7 @@ export class LazyHttp {
   async #load(): Promise<OpenHttp> {
     if (!this.#isClosed) {
       this.#opened ??= this.#open()?.catch((error: unknown) => {
-        // Loading may have failed for lack of file descriptors, so let the next request try again.
+        // Loading may have failed because the process ran out of file descriptors, so let the next request try again.
         this.#opened = undefined
         this.#logger.error({ err: error }, 'cannot load the HTTP services')
         throw error

@@ -9,7 +9,7 @@ import { offsetsOf } from './offsets-of.ts'
 
 /** The first version that includes volume sizes. */
 const VERSION = 4
-/** The first version that supports the earliest pending upload offset. */
+/** The first version that can look up the earliest offset that is waiting to be uploaded. */
 const OFFSETS_VERSION = 11
 const DEADLINE_MS = 10_000
 

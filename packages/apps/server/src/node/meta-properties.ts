@@ -120,7 +120,7 @@ function sealed(text: string): string {
   return `${checksumKey}=${crc32(text).toString(16)}\n${text}`
 }
 
-/** A file without a checksum is accepted. It comes from Kafka or an earlier version, or it was edited by hand. */
+/** A file without a checksum is accepted, because it was written by Kafka, by an earlier version or by hand. */
 function isIntact(text: string): boolean {
   if (!text.includes(`${checksumKey}=`)) return text.includes('directory.id=')
   return text === sealed(text.slice(text.indexOf('\n') + 1))

@@ -8,17 +8,18 @@ import type { Platform } from './platform.ts'
 export interface MetadataLog {
   readonly storage: RaftStorage
   /**
-   * This node's directory id in the quorum. Normally this is the directory's own id. If the log was lost, the node
-   * needs a new id, because the other voters rely on the votes and acknowledgements that the old log recorded. The new
-   * id is stored only after the other voters have admitted the node with that id.
+   * This node's directory id in the quorum. Normally, it is the id of the directory itself. If the log was lost, the
+   * node needs a new id, because the other voters rely on the votes and acknowledgements that were stored in the old
+   * log. The new id is persisted only after the other voters have admitted the node under that id.
    */
   readonly directoryId: string
   readonly isLost: boolean
 }
 
 /**
- * Opens the metadata log before anything in the directories is changed. If the log was lost, the other voters restore
- * it. If the only voter has lost its log, it refuses to start, because starting would create an empty cluster.
+ * Opens the metadata log before anything in the directories is changed. If the log was lost, the node restores it from
+ * the other voters. If the node is the only voter, it refuses to start instead, because it would otherwise create an
+ * empty cluster.
  */
 export async function openMetadataLog(
   { nodeId, metadataDir, voters, bootstrapServers }: NodeConfig,

@@ -8,18 +8,18 @@ import type { RunningNode } from './node.ts'
 const DEADLINE_MS = 10_000
 
 interface MigrationCheck {
-  /** The node must be given this migration state instead of the original one. */
+  /** Pass this migration state to the node instead of the original state. */
   readonly takenOver: MigratedNode
   readonly start: (node: RunningNode) => { stop(): Promise<void> } | undefined
 }
 
-/** After a migration from Apache Kafka, starts verifying that the cluster serves the data in Kafka's files. */
+/** Starts the post-migration check, which verifies that the cluster serves the same data as Kafka's files contain. */
 export async function openMigrationCheck(
   { run, metadata }: MigratedNode,
   { config, logger }: { readonly config: NodeConfig; readonly logger: Logger }
 ): Promise<MigrationCheck> {
   const startCheck = await openCheck({ metadataDir: config.metadataDir, logger })
-  // The voters read only the copy of Kafka's metadata that is used to initialize the cluster.
+  // The voters read only one copy of Kafka's metadata: the one that initializes the cluster.
   let wasRead = false
   const read = (): Promise<Buffer> => {
     wasRead = true

@@ -3,7 +3,7 @@ import type { ControllerNode } from '@gregor/controller'
 import { isTieredTopic, type MetadataImage } from '@gregor/metadata'
 import type { NodeConfig } from '../config/node-config.ts'
 
-/** How long a controller-only node is given to catch up with the metadata. */
+/** How long to wait for a controller-only node to catch up with the metadata. */
 const CATCH_UP_MS = 2000
 const POLL_MS = 250
 
@@ -17,7 +17,7 @@ export function missingBucketError(image: MetadataImage, { values }: NodeConfig)
   )
 }
 
-/** Runs the bucket check on a controller-only node. Such a node does not register, so it must wait for metadata. */
+/** Checks the bucket on a controller-only node. Such a node does not register, so the check must wait for metadata. */
 export function checkBucketOfController(
   controller: Pick<ControllerNode, 'image' | 'leaderId'>,
   options: { readonly config: NodeConfig; readonly scheduler: Scheduler; readonly onFailure: (error: Error) => void }

@@ -45,12 +45,12 @@ export interface TierParts {
 /** The whole bucket, with the prefixes of all clusters. `close` releases its connections, if any. */
 type WholeBucket = Bucket & { close?(): void }
 
-/** The same directory name as in Kafka. */
+/** Kafka uses the same name for this directory. */
 const CACHE_DIRECTORY = 'remote-log-index-cache'
 const CLAIM_BACKOFF_MS_MIN = 1000
 const CLAIM_BACKOFF_MS_MAX = 60_000
 
-/** Tiered storage on a node that has a bucket. Other nodes do not load this file. */
+/** Manages tiered storage on a node that has a bucket configured. Other nodes do not load this file. */
 export class NodeTier {
   /** `prefix.bucket` is this cluster's part of the bucket. */
   readonly prefix: ClusterPrefix
@@ -60,7 +60,10 @@ export class NodeTier {
   readonly #whole: WholeBucket
   /** Undefined on a controller-only node. */
   readonly #manager: RemoteLogManager | undefined
-  /** The logs that this node leads. By the time leadership ends, the log manager may already have dropped the log. */
+  /**
+   * The logs of the partitions that this node leads. They are tracked here because the log manager may already have
+   * dropped a log by the time leadership ends.
+   */
   readonly #led = new Map<string, PartitionLog>()
   #claimProblem: string | undefined
   #claimTimer: Timer | undefined

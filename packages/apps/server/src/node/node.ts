@@ -59,7 +59,7 @@ const REQUEST_GRACE_MS = 1000
 
 export async function runNode(options: RunningNodeOptions): Promise<RunningNode> {
   const { config, platform } = options
-  // Check everything that can prevent startup before changing any directory.
+  // Run every check that can prevent startup before any directory is changed.
   const { identities: found, unreadable } = await readIdentities(config, platform)
   const metadataLog = await openMetadataLog(config, platform, found)
   const descriptors = planDescriptors(platform.openFilesLimit ?? Infinity, descriptorUses(config))
@@ -157,7 +157,7 @@ class Node {
   #opening = false
   #serving = false
   #settledIndex = 0
-  /** This outlives the controller session, because the clean-shutdown marker must contain this epoch (KIP-966). */
+  /** The epoch is kept after the controller session ends, because the clean-shutdown marker needs it (KIP-966). */
   lastBrokerEpoch = -1
 
   constructor(resources: NodeResources) {
@@ -206,7 +206,7 @@ class Node {
     const { logger } = platform
     const { controller, replicas, server } = this.parts
     if (config.roles.broker) replicas.start()
-    // Nodes query each other to find the quorum, so the server must listen first.
+    // Nodes query each other to discover the quorum, so the server must already be listening.
     await server.listen()
     await controller.start()
     logger.info({ nodeId: config.nodeId, quorum: config.voters.map(({ id }) => id) }, 'waiting for the quorum')
@@ -255,7 +255,7 @@ class Node {
     this.#serveOnceCaughtUp()
   }
 
-  /** Opens the listeners once the broker's metadata includes its own registration. */
+  /** Opens the listeners once the broker has seen its own registration in the metadata. */
   #serveOnceCaughtUp(): void {
     const { config, onFailure } = this.#resources
     const { controller, broker } = this.parts

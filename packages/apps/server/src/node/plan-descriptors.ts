@@ -18,12 +18,15 @@ export const descriptorUses = ({ logDirs, values }: NodeConfig): DescriptorUses 
 
 /** The limit on open log files. A higher limit does not improve performance. */
 const LOG_FILES_MAX = 1024
-/** File descriptors for the runtime, metadata log, peers, admin port, and each directory's journal and checkpoints. */
+/**
+ * The number of file descriptors that are reserved for the runtime, the metadata log, peer connections, the admin port,
+ * and each directory's journal and checkpoints.
+ */
 const RESERVED = 100
 const RESERVED_PER_DIR = 16
 /** File descriptors that are reserved for connections to the bucket and for the files in its cache. */
 const RESERVED_FOR_TIER = 64
-/** The reserved descriptors already cover the minimum number of HTTP connections. */
+/** The reserved file descriptors already include enough for the minimum number of HTTP connections. */
 const httpConnections = { min: 50, max: 1000, share: 1 / 64 }
 
 export function httpConnectionsMax(limit: number): number {
@@ -32,11 +35,11 @@ export function httpConnectionsMax(limit: number): number {
 }
 
 /**
- * Partitions get up to half of the unreserved descriptors, and clients get the rest. The logs, the quorum and the admin
- * port therefore keep working no matter how many clients connect.
+ * Partitions get up to half of the unreserved file descriptors, and clients get the rest. This keeps the logs, the
+ * quorum and the admin port working no matter how many clients connect.
  */
 export function planDescriptors(limit: number, uses: DescriptorUses): DescriptorPlan {
-  // If very few descriptors are available, even the reserve has to be reduced.
+  // If very few file descriptors are available, the reserve has to shrink too.
   const free = Math.max(
     limit - reserved(uses) - (httpConnectionsMax(limit) - httpConnections.min),
     Math.floor(limit / 4)

@@ -28,7 +28,7 @@ export interface Platform {
   readonly createRaftStorage: (options: LevelRaftStorageOptions) => RaftStorage
   /** Validates and recompresses client batches without blocking the event loop. */
   readonly prepareBatch: PrepareBatchInWorker
-  /** Reads the records of compacted logs without blocking the event loop. */
+  /** Runs the record scans for log compaction without blocking the event loop. */
   readonly openCompactionPass: OpenCompactionPass
   /** Speeds up startup if there are many partition directories to read. */
   readonly directorySurvey?: DirectorySurvey

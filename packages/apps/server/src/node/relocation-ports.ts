@@ -5,10 +5,10 @@ import { coordinatorVersion, levelsOf, type MetadataImage } from '@gregor/metada
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import type { BrokerRequests } from './broker-requests.ts'
 
-/** This must be longer than the time for which a coordinator waits for its writes while handling a request. */
+/** This must exceed the time that a coordinator may spend waiting for its writes during a request. */
 const DEADLINE_MS = 35_000
 
-/** Lets an internal topic's coordinators relocate state that is in the wrong partition after a migration. */
+/** Lets the coordinators of an internal topic move any state that is in the wrong partition after a migration. */
 export function relocationPorts(options: {
   readonly topic: string
   readonly image: MetadataImage
@@ -27,7 +27,8 @@ export function relocationPorts(options: {
       const current = partitionAt(index)
       if (current === undefined) return
       const { topicId, partition, leaderEpoch, partitionEpoch } = current
-      // A controller from an earlier release ignores the requested epoch and sees an unchanged ISR.
+      // A controller from an earlier release ignores the requested epoch, so it treats this request as an unchanged
+      // ISR.
       const isr = current.isr.map((brokerId) => ({ brokerId, brokerEpoch: BrokerEpoch(-1) }))
       const change = { topicId, partition, leaderEpoch, partitionEpoch, isr, leaderEpochMin: LeaderEpoch(wanted) }
       const [outcome] = await controller.alterPartition([change])

@@ -10,7 +10,7 @@ const decompressOnly: BatchRules = {
   compression: { codec: CompressionCodec.NONE, level: undefined }
 }
 
-/** Connects the Produce API to the schema registry, which is loaded once a topic requires registered schemas. */
+/** Connects the Produce API to the schema registry. The registry is not loaded until a topic requires schemas. */
 export function schemaChecks(http: () => Promise<HttpNode>, prepareBatch: PrepareBatch): CheckSchemas {
   const unpack = (batch: Buffer): ReturnType<PrepareBatch> => prepareBatch(batch, decompressOnly)
   let checker: RecordChecker | undefined

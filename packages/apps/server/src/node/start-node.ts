@@ -103,7 +103,7 @@ async function startOnDirectories(
   let node: RunningNode | undefined
   const starting: Readiness = { ready: false, detail: 'starting: opening the logs and the metadata' }
   const readiness = (): Readiness => node?.readiness ?? starting
-  // The broker also counts as not ready if it is running but would delay or reject clients.
+  // A running broker is also considered not ready if it would delay or reject client requests.
   const readinessForClients = (): Readiness => {
     const own = readiness()
     const shortages = own.ready ? node!.shortages : []

@@ -26,7 +26,7 @@ export function topicSettings(options: {
   let settingsOf = resolver()
   return (topic) => {
     const now = brokerConfigSources(image, nodeId, config)
-    // The metadata replaces the whole map whenever an override changes, so an identity comparison is enough.
+    // The whole map is replaced whenever an override changes, so comparing references is enough.
     if (now.dynamic !== sources.dynamic || now.dynamicDefault !== sources.dynamicDefault) settingsOf = resolver()
     sources = now
     return settingsOf(image.configOverrides(ConfigResourceType.topic, topic))

@@ -6,8 +6,8 @@ const GROWTH_BYTES = 8 * 1024 * 1024
 
 /**
  * Decides when traffic should trigger a young-generation collection. Node allocates a buffer for each socket read, and
- * that buffer becomes garbage immediately. Large batches allocate few other objects, so V8 would let 64 MB accumulate
- * and then mark the whole heap.
+ * that buffer becomes garbage immediately. Few other objects are allocated when batches are large, so V8 would let 64
+ * MB accumulate and then mark the whole heap.
  */
 export class YoungPacer {
   readonly #bufferBytes: () => number

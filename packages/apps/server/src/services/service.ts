@@ -14,7 +14,7 @@ export interface Service<State = unknown> {
   /** The heading of the service's section in the HTTP reference. */
   readonly title: string
   readonly introduction: string
-  /** This is not called until an HTTP request arrives, so it should import its code dynamically. */
+  /** This is not called until an HTTP request arrives. Implementations should load their code with `import()`. */
   operations(wiring: Wiring): Promise<readonly Route[]>
   /** Starts background work. This runs whenever a node starts, so it should load as little code as possible. */
   start?(context: ServiceContext): State
@@ -33,7 +33,7 @@ export class RunningServices {
     return this.#states.get(service) as State
   }
 
-  /** Stops the services in reverse order, because a service may use those that were started before it. */
+  /** Stops the services in reverse order, because a service may depend on those that were started before it. */
   async stop(): Promise<void> {
     for (const [service, state] of [...this.#states].toReversed()) await service.stop?.(state)
   }

@@ -18,7 +18,7 @@ const probeText = `process.on('exit', () => require('node:fs').writeSync(3, JSON
 interface Run {
   readonly code: number | null
   readonly output: string
-  /** Files from this repository, relative to its root. */
+  /** The files that belong to this repository, as paths relative to its root. */
   readonly own: readonly string[]
   /** Third-party files, relative to the last `node_modules/`. */
   readonly others: readonly string[]
@@ -66,7 +66,7 @@ beforeAll(() => {
 afterAll(() => rmSync(directory, { recursive: true, force: true }))
 
 describe('lazy loading in the gregor command', () => {
-  /** In this config, the log directory is a file. The broker therefore fails after it has loaded all its code. */
+  /** In this config, the log directory is a regular file, so the broker loads all its code and then fails. */
   let unusable: string
   beforeAll(() => {
     unusable = join(directory, 'server.properties')

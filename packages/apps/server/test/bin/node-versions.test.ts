@@ -39,7 +39,7 @@ test.each(['20.19.0', '22.9.0', '24.0.0'])('the command accepts Node %s', (versi
   expect(runOn(version, [bin, '--version']).status).toBe(0)
 })
 
-// The log directory is a file, so the broker exits even if it does not set the flag.
+// The broker always exits here, whether or not the flag gets set, because its log directory is a regular file.
 const properties = join(directory, 'server.properties')
 writeFileSync(
   properties,

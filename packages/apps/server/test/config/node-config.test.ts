@@ -188,7 +188,7 @@ log.retention.check.interval.ms=300000
     expect(config.advertised).toEqual([
       { name: 'PLAINTEXT', host: 'localhost', port: 9092, securityProtocol: 'PLAINTEXT' }
     ])
-    // A single warning lists the settings that have no effect. It omits settings that equal their default.
+    // A single warning lists the settings that have no effect. Settings that are at their default value are omitted.
     expect(config.warnings).toEqual([expect.stringMatching(/without effect: .*num\.recovery\.threads\.per\.data\.dir/)])
     expect(config.warnings[0]).not.toContain('num.io.threads')
   })

@@ -35,7 +35,7 @@ const failure: ProcessEnd = { code: 1, signal: null }
 let events: string[]
 let isInSync: boolean
 let time: ManualTime
-/** The latest process of each broker, by id. */
+/** The most recent process for each broker, keyed by broker id. */
 let processes: Map<number, FakeProcess>
 let supervisor: Supervisor
 
@@ -57,7 +57,7 @@ beforeEach(() => {
   supervisor = new Supervisor(ports, () => events.push('hopeless'))
 })
 
-/** Waits until nothing more happens, and returns the events since the last call. */
+/** Waits until all activity has stopped, and returns the events since the previous call. */
 async function seen(): Promise<string[]> {
   for (let turns = 0; turns < 5; turns++) await turn()
   return events.splice(0)

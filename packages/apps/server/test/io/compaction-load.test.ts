@@ -12,7 +12,7 @@ import { nodeClock, nodeRandom, nodeScheduler } from '../../src/io/node-ports.ts
 import { topicSettings } from '../../src/node/topic-settings.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'gregor-compaction-'))
-/** Worker threads can only run compiled code. */
+/** Worker threads can run only compiled code. */
 const thread = new CompactionThread(new URL('../../dist/io/compaction-worker.js', import.meta.url))
 afterAll(async () => {
   await thread.close()
@@ -22,7 +22,7 @@ afterAll(async () => {
 const KEYS = 100_000
 const BATCH_RECORDS = 1000
 
-/** The CPU time of this thread in milliseconds, which does not depend on other load. */
+/** Returns this thread's CPU time in milliseconds. Unlike elapsed time, it does not depend on the machine's load. */
 const eventLoopMs = (): number => {
   const spent = readFileSync(`/proc/self/task/${process.pid}/schedstat`, 'latin1').split(' ')[0]
   return Number(spent) / 1e6

@@ -23,7 +23,7 @@ const batches = Buffer.concat(
   )
 )
 
-/** Buffers that are transferred to a thread need their own memory. */
+/** A buffer that is transferred to a thread must not share its memory with other buffers. */
 const copyOf = (bytes: Buffer): Buffer => Buffer.from(new Uint8Array(bytes).buffer)
 
 const options = (keyBytesMax: number): PassOptions => ({

@@ -248,7 +248,7 @@ function errorCodesIn(response: unknown): Set<number> {
   return codes
 }
 
-/** Removes timestamps, which differ because the retry happens later. */
+/** Removes the timestamps, which always differ between the first attempt and the retry. */
 const withoutTimes = (response: unknown): unknown =>
   JSON.parse(
     JSON.stringify(response, (key, value: unknown) => (key.endsWith('TimestampMs') ? Number(value) > 0 : value))
@@ -260,7 +260,7 @@ afterEach(async () => {
   running = undefined
 })
 
-/** Sends a change to a broker that is not the active controller, and then sends it again as a new request. */
+/** Sends a change request to a broker that is not the active controller, and then repeats it as a new request. */
 async function responsesTo({ prepare }: Change, { responsesToLose }: { responsesToLose: number }): Promise<unknown[]> {
   await running?.stop()
   const cluster = new TestCluster([1, 2, 3], { 'auto.leader.rebalance.enable': 'false', ...tokens })

@@ -3,7 +3,7 @@ import { YoungPacer } from '../../src/node/young-pacer.ts'
 
 const MIB = 1024 * 1024
 
-/** Simulates a 4 MiB read at each buffer size (in MiB), and returns the sizes at which a garbage collection was due. */
+/** Simulates a 4 MiB read for each buffer size (in MiB). Returns the sizes that triggered a garbage collection. */
 function dueAt(sizes: readonly number[]): number[] {
   let size = 0
   const pacer = new YoungPacer(() => size * MIB)

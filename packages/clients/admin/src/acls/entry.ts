@@ -19,7 +19,7 @@ export const accessFields = {
   name: s.optional(s.name('The name of the resource, or * for all. Required unless the resource is the cluster.'))
 }
 
-/** An input identifies exactly one ACL, even for removal. An omitted field takes its default. It is not a wildcard. */
+/** An input identifies exactly one ACL, even for removal. Omitted fields take their defaults and are not wildcards. */
 export const aclInput = s.object({
   ...accessFields,
   prefixed: s.optional(s.boolean('Apply the ACL to all resources whose names start with the given name.')),
@@ -27,7 +27,7 @@ export const aclInput = s.object({
   deny: s.optional(s.boolean('Deny the operation instead of allowing it.'))
 })
 
-/** An ACL in a result is also a valid input. */
+/** This schema lets an ACL from a result be reused as an input. */
 export const aclEntry = s.object({
   principal: s.string(),
   operation: s.string(),

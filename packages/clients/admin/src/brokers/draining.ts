@@ -11,7 +11,7 @@ const drainKey = 'gregor.drain'
 
 const resourceOf = (id: number): ReturnType<typeof requestName> => requestName({ kind: 'broker', name: String(id) })
 
-/** The request goes to the broker in question. If that broker is down, the request goes to any other broker. */
+/** Sends the request to the given broker or, if that broker is down, to any other broker. */
 export async function isDraining(cluster: Cluster, broker: KnownBroker): Promise<boolean> {
   const { id, fenced } = broker
   const connection = fenced ? await cluster.any() : await cluster.at(broker)
@@ -41,5 +41,5 @@ export async function setDraining(
   checked(errorCode, `broker ${id}`, errorMessage)
 }
 
-/** The controller searches for a target for every replica before it accepts a drain. */
+/** Before the controller accepts a drain, it has to find a target broker for every replica. */
 const CHECK_MS = 30_000

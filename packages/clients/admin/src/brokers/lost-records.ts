@@ -63,7 +63,7 @@ export function lossText(lost: LostRecords): string {
   return `${partitionText(lost)}: ${what}${advice}`
 }
 
-/** Elects new leaders and accepts the data loss. Prefers a running replica over a new, empty one. */
+/** Elects new leaders even though records will be lost. A running replica is preferred over a new, empty one. */
 export async function giveUpRecords(cluster: Cluster, id: number, lost: readonly LostRecords[]): Promise<void> {
   const connection = await cluster.any()
   const { brokers } = await knownBrokers(cluster)
@@ -100,7 +100,7 @@ export async function giveUpRecords(cluster: Cluster, id: number, lost: readonly
   }
 }
 
-/** Replaces stopped brokers with running ones where possible. The choice varies by partition to spread leadership. */
+/** Replaces stopped brokers with running ones where possible, varying the choice so that leaders are spread out. */
 function newReplicas(replicas: readonly number[], running: readonly number[], partition: number): number[] {
   if (running.length === 0) throw new KafkaError('no other broker is running that could lead the partitions')
   const start = partition % running.length

@@ -35,7 +35,7 @@ export const removeBroker = operation({
     audit?.({ operation: 'UnregisterBroker', resource: `broker ${id}` })
     const member = members.find((candidate) => candidate.id === id)
     if (member === undefined) return { removed: id, wasVoter: false }
-    // An observer may be listed as a voter that has not caught up yet, for example after `gregor recover-quorum`.
+    // An observer may in fact be a voter that has not caught up yet, for example after `gregor recover-quorum`.
     const response = await requestVoterRemoval(cluster, member)
     if (member.role === 'observer' && response.errorCode === ErrorCode.VOTER_NOT_FOUND)
       return { removed: id, wasVoter: false }

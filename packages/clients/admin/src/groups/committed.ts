@@ -40,7 +40,7 @@ export async function offsetsOfGroups(
   })
 }
 
-/** The group must have no members. If any partitions are rejected, a KafkaError names them and gives the reason. */
+/** The group must have no members. Throws a KafkaError that lists any rejected partitions along with the reason. */
 export async function commitOffsets(
   coordinator: Connection,
   group: string,

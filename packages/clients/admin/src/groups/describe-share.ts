@@ -16,12 +16,12 @@ export const sharePartitionFields = {
 
 export type SharePartitionLag = s.ObjectOf<typeof sharePartitionFields>
 
-/** Adds the end offset of each partition and the age of its oldest unfinished record. */
+/** Returns the given offsets with each partition's end offset and the age of its oldest unfinished record. */
 export async function describeShareOffsets(
   session: Session,
   offsets: readonly ShareOffset[]
 ): Promise<SharePartitionLag[]> {
-  // With an offset of Infinity, partitions that have no unfinished records are not read.
+  // If a partition has no unfinished records, its offset is set to Infinity, so that the partition is not read.
   const from = offsets.map((at) => ({ ...at, offset: at.lag === 0 ? Infinity : (at.startOffset ?? Infinity) }))
   const [lags = []] = await withLagSeconds(session, [await partitionLags(session.cluster, from)])
   return offsets.map(({ topic, partition, startOffset, lag }, index) => {

@@ -15,7 +15,7 @@ export interface LagSecondsOptions {
   /** Returns the time at which the first record started waiting. Defaults to the record's timestamp. */
   readonly timeOf?: (records: FetchedRecords) => number
   readonly mayRead?: (topic: string) => boolean
-  /** Each position requires reading one batch. After a limit is reached, `lagSeconds` stays null for the rest. */
+  /** One batch is read per position. Once a limit is reached, `lagSeconds` is null for the remaining positions. */
   readonly readsMax?: number
   readonly bytesMax?: number
 }
@@ -44,7 +44,7 @@ export async function withLagSeconds(
 
 const largestFirst = (a: PartitionLag, b: PartitionLag): number => b.lag! - a.lag!
 
-/** Picks distinct positions from each group in turn, so that a group with many partitions cannot starve others. */
+/** Picks distinct positions round-robin across groups, so that a group with many partitions cannot starve the rest. */
 export function positionsToRead(groups: readonly (readonly PartitionLag[])[], countMax: number): PartitionLag[] {
   const chosen = new Map<string, PartitionLag>()
   for (let rank = 0; chosen.size < countMax; rank++) {

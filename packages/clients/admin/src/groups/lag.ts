@@ -123,8 +123,8 @@ export interface GroupOffsetsLag extends ListedGroup {
 const GROUPS_PER_REQUEST = 50
 
 /**
- * Returns all groups, and the lag of each group that passes `mayDescribe`. `unlisted` explains why groups may be
- * absent. `missing` explains why groups or their offsets may be absent.
+ * Returns all groups, along with the lag of each group for which `mayDescribe` is true. `unlisted` explains why the
+ * list of groups may be incomplete. `missing` covers both the groups and their offsets.
  */
 export async function groupLags(
   session: Session,

@@ -50,13 +50,13 @@ export interface OffsetChange extends TopicPartition {
 export interface OffsetRequest {
   readonly target: OffsetTarget
   readonly committed: readonly CommittedOffset[]
-  /** Defaults to all partitions for which either the group or the target has an offset. */
+  /** Defaults to every partition that has an offset in either the group or the target. */
   readonly partitions: readonly TopicPartition[] | undefined
 }
 
 type ClusterAccess = Pick<Session, 'cluster' | 'pause'>
 
-/** Resolves the target without changing anything. Skips partitions that have no offset to shift or copy. */
+/** Computes the new offsets without changing anything. Partitions that have no offset to shift or copy are skipped. */
 export async function offsetChanges(session: ClusterAccess, request: OffsetRequest): Promise<OffsetChange[]> {
   const { cluster } = session
   const wanted = await wantedOffsets(session, request)
@@ -71,7 +71,7 @@ export async function offsetChanges(session: ClusterAccess, request: OffsetReque
   })
 }
 
-/** The start of a log is returned as -Infinity, and its end as Infinity. */
+/** Returns -Infinity for the start of a log and Infinity for its end. */
 async function wantedOffsets({ cluster, pause }: ClusterAccess, request: OffsetRequest): Promise<CommittedOffset[]> {
   const { target, committed, partitions = committed } = request
   const allAt = (offset: number) => partitions.map(({ topic, partition }) => ({ topic, partition, offset }))

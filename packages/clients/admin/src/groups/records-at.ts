@@ -5,7 +5,7 @@ import { ErrorCode, type KafkaRecord, recordsOf } from '@gregor/protocol'
 const READS_MAX = 3
 const DECOMPRESSED_BYTES_MAX = 2 << 20
 
-/** Reads the first batch at an offset. Returns 'end' if only markers follow, and undefined if the read fails. */
+/** Reads the first batch at an offset. Returns 'end' if only transaction markers remain, or undefined on failure. */
 export async function recordsAt(
   leader: Connection,
   position: FetchPosition
@@ -22,7 +22,7 @@ export async function recordsAt(
   return undefined
 }
 
-/** Returns undefined if the batch is too large to decompress. The size is limited because this may run in a broker. */
+/** Returns undefined if the batch is too large to decompress. The limit exists because this may run in a broker. */
 export function firstRecord({ bytes, batches, fromOffset }: FetchedRecords): KafkaRecord | undefined {
   try {
     for (const { position: at } of batches)
@@ -34,7 +34,10 @@ export function firstRecord({ bytes, batches, fromOffset }: FetchedRecords): Kaf
   return undefined
 }
 
-/** Negative if the record has no timestamp. To avoid most decompression, the result may be off by up to a second. */
+/**
+ * Returns a negative number if the record has no timestamp. The result may be off by up to a second, which avoids
+ * decompressing most batches.
+ */
 export function firstTimestamp(records: FetchedRecords): number {
   const { baseTimestamp, maxTimestamp } = records.batches[0]!
   if (Math.abs(maxTimestamp - baseTimestamp) < 1000) return maxTimestamp

@@ -10,10 +10,10 @@ export function requireTime(text: string): number {
   return value
 }
 
-/** A timestamp in 1973. A smaller number is probably an offset or a time in seconds, not a record timestamp. */
+/** This timestamp falls in 1973. A smaller number is probably an offset or a time in seconds. */
 export const EARLIEST_PLAUSIBLE_MS = 1e11
 
-/** Rejects a number that looks like an offset. As a timestamp, it would silently select the beginning of the log. */
+/** Rejects a number that looks like an offset, because such a timestamp would silently select the start of the log. */
 export function parseSearchTime(text: string): number {
   const time = requireTime(text)
   if (!/^\d+$/.test(text) || time === 0 || time >= EARLIEST_PLAUSIBLE_MS) return time

@@ -49,10 +49,10 @@ export async function offsetsOfShareGroups(coordinator: Connection, ids: readonl
   })
 }
 
-/** Throws if a start offset could not be read, so that callers do not mistake that partition for a new one. */
+/** Throws if a partition's start offset is unreadable, so that callers do not mistake the partition for a new one. */
 export function startsIn(offsets: readonly ShareOffset[]): CommittedOffset[] {
   return offsets.flatMap(({ topic, partition, startOffset, errorCode }) => {
-    // The start offset is valid even if the leader could not be reached to compute the lag.
+    // The start offset is valid even if the lag could not be computed because the leader was unreachable.
     if (startOffset !== null) return [{ topic, partition, offset: startOffset }]
     checked(errorCode, `the start offset in ${partitionText({ topic, partition })}`)
     return []

@@ -4,7 +4,7 @@ import { type CheckResult, notChecked, type Observation, partitionSubject } from
 import { thresholdOf } from './conditions.ts'
 import type { Facts, GroupFacts } from './facts.ts'
 
-/** An empty group counts as abandoned if its lag exceeds this value. Otherwise it would be reported forever. */
+/** An empty group with more lag than this is considered abandoned, so that it is not reported forever. */
 const ABANDONED_SECONDS = 86_400
 /** At most this many groups are reported individually. */
 export const NAMED_GROUPS_MAX = 3

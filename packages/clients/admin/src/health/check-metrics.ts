@@ -46,7 +46,7 @@ function brokerRules(own: BrokerVitals): Rule[] {
   const { memory, commitMs } = own
   const broker = `broker ${own.id}`
   const events = (name: RateName, minutes: number) => eventsOf(own, name, minutes)
-  // A single burst ends before anyone can react to it, so only events from the last minute are counted.
+  // Only events from the last minute are counted, because a single burst is over before anyone can react to it.
   const ongoing = (name: RateName): Measurement => ({ ...events(name, 15), count: events(name, 1).count })
   // Brokers count the samples above the threshold. If they make up more than 1%, the p99 is above the threshold.
   const p99 = (slow: RateName, all: RateName): Measurement =>

@@ -4,7 +4,7 @@ import { type CheckResult, namedAre, notChecked, type Observation } from './chec
 import { thresholdOf } from './conditions.ts'
 import type { Facts } from './facts.ts'
 
-/** A shorter timeout is enough for a fenced broker, because the controller has already missed its heartbeats. */
+/** A shorter timeout is enough for a fenced broker, because it has already missed its heartbeats. */
 const FENCED_SILENT_MS = 1000
 const subjects = [{ type: 'quorum' }] as const
 
@@ -55,7 +55,7 @@ export function checkQuorum(facts: Facts): CheckResult {
       subjects
     },
     ...lagging.map(({ id, lag, logEndOffset }): Observation => {
-      // A new leader assumes that a member's log is empty until the member responds.
+      // A new quorum leader assumes that a member's log is empty until that member responds.
       const behind = `is ${plural(lag, 'metadata entry', 'metadata entries')} behind`
       const title = `node ${id} ${logEndOffset <= 1 ? 'has not acknowledged any metadata to this leader' : behind}`
       const todo = `wait if it is catching up; otherwise check its log to see whether it can reach node ${quorum.leader}`

@@ -15,7 +15,7 @@ export const internalFactsPath = '/console/api/health-facts'
 /** An HTTP date is truncated to whole seconds, so it is half a second old on average. */
 const DATE_ERROR_MS = 500
 
-/** The Kafka requests run in sequence, because a slow response delays all other responses on the same connection. */
+/** The Kafka requests are sent one at a time, because a slow response delays all others on the same connection. */
 export async function collectFacts(session: Session, registered: readonly KnownBroker[]): Promise<Facts> {
   const [brokers, internal] = await Promise.all([
     Promise.all(registered.map((broker) => readBroker(session, broker))),
@@ -42,7 +42,7 @@ function explain404(error: unknown): never {
   throw new KafkaError('the broker does not report this; it probably runs an older version', { cause: error })
 }
 
-/** Also queries the admin routes that are available in all versions and need no login. */
+/** Also queries the admin routes that exist in every version and do not require authentication. */
 async function readBroker(session: Session, broker: KnownBroker): Promise<BrokerFacts> {
   const { clock, http } = session
   const probe = await attempt(probeBroker(session, broker))

@@ -1,6 +1,6 @@
 export interface Condition {
   readonly severity: 'critical' | 'warning' | 'info'
-  /** A 'problem' makes `gregor doctor` exit with 1. Conditions that reflect load or past events are only a 'remark'. */
+  /** A 'problem' makes `gregor doctor` exit with code 1. 'remark' is for conditions caused by load or past events. */
   readonly level: 'problem' | 'remark'
   /** Describes when the condition holds. `{}` is a placeholder for the threshold. */
   readonly when: string
@@ -28,8 +28,9 @@ const [problemAlert, remarkAlert] = [row(true, 'problem'), row(true, 'remark')]
 const see = (runbook: string, condition: Condition): Condition => ({ ...condition, runbook })
 
 /**
- * Everything that `gregor doctor` and the console can report, in the console's order. A missing controller comes first,
- * because all other facts may then be stale. Tests compare deploy/prometheus/alerts.yml with this table.
+ * All conditions that `gregor doctor` and the console can report, in the order in which the console shows them. A
+ * missing controller comes first, because without a controller all other data may be stale. Tests compare
+ * deploy/prometheus/alerts.yml with this table.
  */
 export const conditions = {
   'no-active-controller': problemAlert('critical', 'The metadata quorum has no reachable leader.'),

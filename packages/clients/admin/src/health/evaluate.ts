@@ -39,13 +39,16 @@ const checks: Readonly<Record<string, (facts: Facts) => CheckResult | undefined>
   transactions: checkTransactions
 }
 
-/** `doctor` fails if one of these checks is incomplete, because scripts stop the next broker if it exits with 0. */
+/**
+ * `doctor` fails if any of these checks is incomplete, because scripts treat exit code 0 as permission to stop the next
+ * broker.
+ */
 const requiredChecks = new Set(['brokers', 'quorum', 'partitions'])
 
 const todo = 'check again with the Describe permission on the cluster, from a host that can reach an admin port'
 const notChecked: Observation = { condition: 'not-checked', title: 'not checked', todo, subjects: [] }
 
-/** A caller that polls passes `firstSeenMs`, which supplies the start time for findings that have none. */
+/** A caller that polls can pass `firstSeenMs` to supply a start time for findings that do not have one. */
 export function evaluate(facts: Facts, firstSeenMs = (_id: string): number => facts.nowMs): Check[] {
   const toFinding = ({ condition, key, title, detail, todo, subjects, sinceMs }: Observation): HealthFinding => {
     const { level, severity, forMinutes } = conditions[condition]

@@ -9,7 +9,7 @@ import type { TierTrouble } from '../tier/troubles.ts'
 import type { QueueFacts } from '../why/queue-facts.ts'
 import type { RecentHistory } from './history.ts'
 
-/** `isUnknown` means that the failure reveals nothing about the cluster. A missing permission is one example. */
+/** `isUnknown` means that the failure reveals nothing about the cluster, for example if a permission is missing. */
 export type Fact<Value> =
   | { readonly value: Value; readonly failure?: undefined; readonly isUnknown?: undefined }
   | { readonly value?: undefined; readonly failure: string; readonly isUnknown?: boolean }
@@ -27,7 +27,7 @@ export interface Facts extends InternalFacts {
   readonly tier: TierFacts | undefined
 }
 
-/** Data that no Kafka request returns. Other Gregor versions read it over HTTP, so changes must be additive. */
+/** Data that the Kafka protocol does not expose. Other Gregor versions read it over HTTP, so only add fields. */
 export interface InternalFacts {
   readonly vitals: Fact<readonly BrokerVitals[]>
   readonly groups: Fact<Listing<GroupFacts>>
@@ -44,7 +44,7 @@ export interface Listing<Item> {
 export interface BrokerFacts extends KnownBroker {
   readonly fencedMs?: number | undefined
   readonly probe: Fact<BrokerProbe>
-  /** Comes from the broker's own admin port. If a field is missing, the checks use the broker's `vitals` instead. */
+  /** Read from the broker's own admin port. If a field is missing, the checks fall back to the `vitals` field. */
   readonly status?: Partial<BrokerStatus>
 }
 
@@ -100,7 +100,7 @@ export interface GroupFacts {
   readonly lag: number | null
   readonly lagSeconds: number | null
   readonly worst: TopicPartition | null
-  /** The recent change in lag, measured in records. */
+  /** The recent change in lag, as a number of records. */
   readonly growth: number
   /** Describes the last member that left the group. */
   readonly lastLoss?: string | undefined

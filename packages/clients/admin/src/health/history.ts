@@ -2,7 +2,7 @@ type TrafficRate = 'bytesIn' | 'bytesOut' | 'recordsIn' | 'replicationIn'
 type LoadRate = 'busy' | 'flushes' | 'slowFlushes' | 'turns' | 'lateTurns'
 type FailureRate = 'failedProduces' | 'failedFetches' | 'damages' | 'droppedLetters'
 
-/** The series whose values are per-second rates. These names are exchanged between brokers of different versions. */
+/** The series whose values are per-second rates. Brokers of different versions send these names to each other. */
 export type RateName = TrafficRate | LoadRate | FailureRate | 'isrShrinks' | 'elections' | 'uncleanElections'
 
 export type LevelName = 'produceP99' | 'lagSeconds' | 'memory'
@@ -23,7 +23,7 @@ export interface RecentHistory {
 }
 
 export const SAMPLE_INTERVAL_MS = 10_000
-/** The minimum period on which a forecast is based. With a shorter period, the forecast would react to every burst. */
+/** A forecast needs at least this much history. With less, it would react to every burst of writes. */
 const FORECAST_PERIOD_MIN_MS = 1_800_000
 
 export const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0)
@@ -46,7 +46,10 @@ export function eventsOf(
   return { count, sinceMs: samples[0]?.atMs }
 }
 
-/** Uses linear regression. Returns null if the directory is not filling up or there are too few samples. */
+/**
+ * Estimates the time until the directory is full, using linear regression. Returns null if the directory is not
+ * filling up or if there are too few samples.
+ */
 export function fullInMs(past: RecentHistory, dir: string): number | null {
   const samples = samplesOf(past, `free:${dir}`, 60)
   if (samples.length * SAMPLE_INTERVAL_MS < FORECAST_PERIOD_MIN_MS) return null

@@ -1,4 +1,4 @@
-// These readers send Kafka requests, so they work both in the CLI and inside a broker.
+// These functions read their data through Kafka requests, so they work both in the CLI and inside a broker.
 import { Semaphore } from '@gregor/base'
 import { ifAllowed, KafkaError, partitionText } from '@gregor/client'
 import { DescribeClusterApi } from '@gregor/protocol/messages/describe-cluster'
@@ -22,7 +22,7 @@ const WATCH_MS = 2000
 const CONCURRENT_QUEUES_MAX = 8
 const tieredKey = 'remote.log.storage.system.enable'
 
-/** Catches an expected failure and reports the fact as unavailable. */
+/** If an expected failure occurs, returns a result that marks the data as unavailable. */
 export async function attempt<Value>(reading: Promise<Value>): Promise<Fact<Value>> {
   try {
     const value = await ifAllowed(reading)

@@ -51,7 +51,7 @@ export async function progressOf(
     const copies = move.adding.map((broker): Copy => {
       const state = move.isr.includes(broker) ? 'in sync' : live.has(broker) ? 'copying' : 'down'
       const [bytes, localBytes] = [after(broker, move) ?? null, after(move.leader, move) ?? null]
-      // More segments may have been uploaded since the copy started.
+      // More segments may have been uploaded since the replica started copying.
       const totalBytes = localBytes && Math.min(Math.max(toCopy(move, localBytes), bytes ?? 0), localBytes)
       const growthOf = (id: number): number => ((after(id, move) ?? 0) - (before(id, move) ?? 0)) / seconds
       const copied = state === 'copying' ? growthOf(broker) : 0

@@ -4,7 +4,7 @@ import { bytesToCopy } from '@gregor/metadata'
 /** Returns how many of a log's local bytes a new replica has to copy. */
 export type CopySizes = (partition: TopicPartition, localBytes: number) => number
 
-/** A new replica skips tiered segments. If a leader does not report its tiered offsets, the whole log is counted. */
+/** A new replica does not copy tiered segments. The whole log is counted if the leader reports no tiered offsets. */
 export async function copySizes(cluster: Cluster, partitions: readonly TopicPartition[]): Promise<CopySizes> {
   const offsetsAt = async (some: readonly TopicPartition[], place: number) => {
     const responses = await unlessFailed(listOffsets(cluster, some, place))

@@ -18,7 +18,10 @@ export const movingFields = { ...moveFields, leader: s.integer('-1 if there is n
 
 export type MovingPartition = s.ObjectOf<typeof movingFields>
 
-/** Keyed by `partitionText`. Empty if the user may not list reassignments or the broker cannot list them. */
+/**
+ * The keys come from `partitionText`. The map is empty if the user is not authorized to list reassignments, or if the
+ * broker cannot list them.
+ */
 export async function movesOf(cluster: Cluster): Promise<ReadonlyMap<string, Move>> {
   const connection = await cluster.any()
   if (!connection.served.has(ApiKey.ListPartitionReassignments)) return new Map()
@@ -32,7 +35,7 @@ export async function movesOf(cluster: Cluster): Promise<ReadonlyMap<string, Mov
   return new Map(moves.map((move) => [partitionText(move), move]))
 }
 
-/** The number of replicas that should be in sync. During a reassignment, the smaller replica count applies. */
+/** Returns how many replicas should be in sync. During a reassignment, the smaller of the two replica sets is used. */
 export function requiredReplicas(replicas: readonly number[], move: Move | undefined): number {
   const present = (brokers: readonly number[] = []): number => brokers.filter((id) => replicas.includes(id)).length
   return replicas.length - Math.max(present(move?.adding), present(move?.removing))

@@ -18,7 +18,8 @@ import { requireShareGroups } from './share-level.ts'
 
 /**
  * Makes the group start at the oldest record, unless the group has its own share.auto.offset.reset. Call this before a
- * worker joins. By default, a share group starts at the end of a partition and skips the jobs that are already waiting.
+ * worker joins. By default, a share group starts at the end of a partition, so it would skip the jobs that are already
+ * waiting.
  */
 export async function beginAtEarliest(session: Session, queue: Queue): Promise<void> {
   const { cluster, pause, remark } = session
@@ -31,7 +32,7 @@ export async function beginAtEarliest(session: Session, queue: Queue): Promise<v
   const resource = { kind: 'group', name: group } as const
   const setting = (await ifAllowed(settingsOf(cluster, resource)))?.get(offsetResetKey)
   if (setting?.source === 'group') return
-  // The config also covers partitions that are added later. However, a worker may not have permission to set it.
+  // Setting the config also covers partitions that are added later, but a worker may not have permission to set it.
   const change = { set: { [offsetResetKey]: 'earliest' }, unset: [] }
   const isSet = isNew && (await ifAllowed(applyConfigs(session, resource, change).then(() => true))) === true
   if ((await startAtOldest(session, group, fresh)) || isSet) return
@@ -57,7 +58,7 @@ export async function partitionsWithoutStart(
   { group, topics }: Queue
 ): Promise<TopicPartition[]> {
   const all = await Promise.all(topics.map((topic) => partitionsOfQueue(cluster, topic)))
-  // A start offset that is temporarily unreadable must not be overwritten.
+  // Do not overwrite a start offset just because it is temporarily unreadable.
   const started = (await shareOffsets(coordinator, group)).filter(
     ({ startOffset, errorCode }) => startOffset !== null || errorCode !== ErrorCode.NONE
   )

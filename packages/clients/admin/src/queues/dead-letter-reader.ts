@@ -18,13 +18,14 @@ import { type DeadLetter, letterOf } from './letters.ts'
 import { deadLetterTopicIn, findPartitions, settingsOf } from './queue.ts'
 
 /**
- * Returns the name of a memberless share group. Its start offsets track which of a queue's dead letters were resent. A
- * consumer group would not work, because its offsets expire. The dead letters would then be resent again.
+ * Returns the name of a share group that has no members. Its start offsets track which of a queue's dead letters have
+ * been resent. A consumer group would not work, because its offsets expire, which would cause the same dead letters to
+ * be resent a second time.
  */
 const redriveGroupOf = (group: string): string => `${group}.redrive`
 export const isRedriveGroup = (group: string): boolean => group.endsWith(redriveGroupOf(''))
 
-/** Reads the dead letters that a group had when the reader was opened. Other groups may share the dead-letter topic. */
+/** Reads the dead letters that a group had when the reader was opened. The topic may be shared with other groups. */
 export class DeadLetterReader {
   readonly group: string
   readonly topic: string
@@ -81,7 +82,7 @@ export class DeadLetterReader {
     await this.save([...next.values()])
   }
 
-  /** Throws if dead letters cannot be marked as resent. Otherwise every run would resend the same dead letters. */
+  /** Throws if dead letters cannot be marked as resent, because every run would then send them again. */
   async checkMarking(): Promise<void> {
     await this.save(this.#starts.map((at) => ({ ...at, offset: this.#marks.get(partitionText(at)) ?? at.offset })))
   }

@@ -16,7 +16,7 @@ export async function deadLetterRules(
   return { prefix: values.get(prefixKey), createsTopics: values.get(createsKey) === 'true' }
 }
 
-/** Returns the reason why a group's dead-letter topic cannot be written to, or undefined if the configs allow it. */
+/** Explains why the configs prevent writes to a group's dead-letter topic. Returns undefined if they allow writes. */
 export async function deadLetterFault(cluster: Cluster, group: string, topic: string): Promise<Finding | undefined> {
   const lost = (why: string, todo: string): Finding => problem(`group ${group} drops its dead letters: ${why}`, todo)
   if ((await shareLevelOf(cluster)) < ShareLevel.deadLetters)

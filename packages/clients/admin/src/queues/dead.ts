@@ -32,7 +32,7 @@ const letterFields = {
 
 export type LetterJson = s.ObjectOf<typeof letterFields>
 
-/** A broker builds the response in memory, so it truncates the list once the total size of the jobs reaches this. */
+/** A broker builds the response in memory, so it truncates the list when the jobs add up to this many bytes. */
 const RESPONSE_BYTES_MAX = 8 << 20
 
 export const listDeadLetters = operation({

@@ -2,7 +2,10 @@ import { duration } from '@gregor/base/format'
 import type { Session } from '../session.ts'
 import { retentionMsOf } from './queue.ts'
 
-/** Skips the check if the topic's configs are unreadable. The leader then dead-letters jobs that exceed the limit. */
+/**
+ * The check is skipped if the topic's configs cannot be read. In that case, the leader dead-letters any job whose delay
+ * exceeds the limit.
+ */
 export async function whyDelayIsTooLong(
   { cluster }: Session,
   topic: string,

@@ -58,7 +58,7 @@ export interface FoundJob extends Job {
   readonly from: 'source' | 'copy'
 }
 
-/** Prefers the original record, because it is complete. If the two records differ, the topic was recreated. */
+/** Prefers the original record, which is complete. If the copy differs from it, the topic must have been recreated. */
 export function jobOf({ copy }: DeadLetter, source: Job | undefined): FoundJob | undefined {
   const isSame = (a: Buffer | null, b: Buffer | null): boolean => a === null || (b !== null && a.equals(b))
   if (source && (copy === undefined || (isSame(copy.key, source.key) && isSame(copy.value, source.value))))
@@ -73,7 +73,7 @@ export const originHeader = 'redriven-from'
 export const jobName = (origin: string, job: Job | undefined): string =>
   [origin, ...[job?.key, job?.value].map((bytes) => bytes && crc32c(bytes))].join()
 
-/** Increments the redrive count. Drops time headers that are in the past or would get the job dead-lettered again. */
+/** Increments the redrive count. Removes time headers that are in the past or would dead-letter the job again. */
 export function redriven(job: Job, source: FetchPosition, nowMs: number, retentionMs: number): Job {
   const before = Number(/^\d{1,9}$/.exec(headerText(job, 'redriven') ?? '')?.[0] ?? 0)
   const dropped = ['redriven', originHeader, ...(hasExpired(job, nowMs) ? ['expires-at'] : [])]

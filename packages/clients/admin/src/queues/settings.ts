@@ -44,7 +44,7 @@ export const queueKeys = {
 
 export const copyKey = 'errors.deadletterqueue.copy.record.enable'
 
-/** Returns the configs that the user chose. Adds a queue-friendly default for each config that the group lacks. */
+/** Returns the configs that the user chose, plus a queue-friendly default for each config that the group lacks. */
 export function changesOf(before: Settings, choices: QueueChoices, deadLetterTopic: string): Values {
   const suitable = {
     [offsetResetKey]: 'earliest',

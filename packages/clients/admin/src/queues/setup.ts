@@ -96,7 +96,7 @@ async function checkNames({ cluster, pause }: Session, { group, topics }: Queue,
     throw new InvalidInputError(`"priority" contains ${unknown}, which is not among the topics ${topics.join()}`)
   const coordinator = await cluster.coordinator(group, pause)
   if (!(await isShareGroup(coordinator, group)) || options.group !== undefined) return
-  // If the user passes only a name, and a group with that name already exists, do not create a topic with that name.
+  // If the user passes only a name and that group already exists, do not create a topic with the same name.
   const read = [...new Set((await shareOffsets(coordinator, group)).map(({ topic }) => topic))]
   if (read.length > 0 && !read.includes(group))
     throw new InvalidInputError(

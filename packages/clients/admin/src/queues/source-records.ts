@@ -47,7 +47,7 @@ export class SourceRecords {
   async #read(position: FetchPosition): Promise<FetchedRange> {
     const fromOffset = position.offset
     const fetching = fetchAt(this.#session.cluster, position, { bytesMax: READ_BYTES, skipDeleted: true })
-    // The offset is beyond the end if the topic was recreated.
+    // If the topic was recreated, the offset may be past the end of the log.
     const { records = [], nextOffset = fromOffset } = (await unlessCode(ErrorCode.OFFSET_OUT_OF_RANGE, fetching)) ?? {}
     return { fromOffset, nextOffset, records: new Map(Array.from(records, (record) => [record.offset, record])) }
   }

@@ -2,7 +2,10 @@ import { type Cluster, unlessFailed } from '@gregor/client'
 import { brokerValues } from '../brokers/broker-values.ts'
 import { configsOf, resourceText } from '../configs/resources.ts'
 
-/** Returns the recoverable topics with their remaining time, or undefined if there are none or access is denied. */
+/**
+ * Returns the deleted topics that can still be recovered, each with the time that remains. Returns undefined if there
+ * are none or if access is denied.
+ */
 export async function undeletable(
   cluster: Cluster,
   names: readonly string[]

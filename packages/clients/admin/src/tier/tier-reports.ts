@@ -14,11 +14,11 @@ export interface LeaderTier extends TierReport {
 }
 
 export interface TierReports extends LeaderReports<LeaderTier> {
-  /** The brokers that have not been able to use the bucket since they started. */
+  /** The brokers that have been unable to use the bucket ever since they started. */
   readonly withoutBucket: readonly { readonly broker: number; readonly message: string }[]
 }
 
-/** If a topic is given, only its leaders are queried. Otherwise all brokers are queried. */
+/** If a topic is given, only the leaders of its partitions are queried. Otherwise, all brokers are queried. */
 export interface TierQuery {
   readonly topic?: string | undefined
   readonly partition?: number | undefined
@@ -111,7 +111,7 @@ export const describeTier = operation({
 export const isTieredBy = (configs: readonly ConfigEntry[]): boolean =>
   configs.some(({ name, value }) => name === 'remote.storage.enable' && value === 'true')
 
-/** Counts one replica of each partition. `remoteBytes` is null until all leaders have listed the bucket. */
+/** Counts only one replica per partition. `remoteBytes` is null until all leaders have listed the bucket. */
 export function tierSizes(reports: TierState['partitions']) {
   return {
     localBytes: sum(reports.map(({ localBytes }) => localBytes)),

@@ -28,7 +28,8 @@ const failures: Readonly<Record<Activity, string>> = {
 export function tierTroubles(reports: readonly LeaderTier[]): TierTrouble[] {
   const all = reports.flatMap((report) => {
     const fails = (wanted: Activity): boolean => report.problems.some(({ activity }) => activity === wanted)
-    // If the leader cannot list the bucket, it attempts no uploads or deletions, so errors from those are stale.
+    // A leader that cannot list the bucket does not attempt uploads or deletions, so any upload or deletion errors are
+    // stale.
     const current = report.problems.filter(
       ({ activity }) => !fails('list') || activity === 'list' || activity === 'read'
     )

@@ -56,7 +56,7 @@ export async function deleteTopics({ cluster }: Session, names: readonly string[
   throw new KafkaError(`${failures.join('; ')}${done}`, { code: failed[0]!.errorCode })
 }
 
-/** Returns what an operator needs to recreate the topic. Omits the configs if the caller may not read them. */
+/** Returns the settings needed to recreate the topic. Configs are omitted if the caller is not allowed to read them. */
 async function settingsOf(cluster: Cluster, name: string): Promise<object> {
   const { partitions } = await cluster.topic(name)
   const configs = await ifAllowed(configsOfOne(cluster, { kind: 'topic', name }))

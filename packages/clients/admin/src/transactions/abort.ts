@@ -9,8 +9,8 @@ import * as s from '../schema.ts'
 const ended = (): ConflictError => new ConflictError('Nothing was aborted: this transaction has already ended.')
 
 /**
- * Acts like a new instance of the producer, so that the coordinator ends the transaction in all partitions. If a marker
- * were written to just one partition, the producer could still commit in the other partitions.
+ * Acts as a new instance of the producer, which makes the coordinator end the transaction in all partitions. If a
+ * marker were written to just one partition, the producer could still commit in the other partitions.
  */
 export const abortTransaction = operation({
   name: 'transactions abort',
@@ -35,7 +35,8 @@ export const abortTransaction = operation({
     const request = { transactionalId: id, transactionTimeoutMs, producerId, producerEpoch }
     const { errorCode } = await coordinator.request(InitProducerIdApi, request)
     if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.PRODUCER_FENCED) throw ended()
-    // CONCURRENT_TRANSACTIONS means that the transaction is ending, but not whether it will commit or abort.
+    // CONCURRENT_TRANSACTIONS means that the transaction is ending. It does not say whether the outcome is a commit or
+    // an abort.
     if (errorCode !== ErrorCode.CONCURRENT_TRANSACTIONS) checked(errorCode, `transaction ${id} was not aborted`)
     if ((await stateOf(coordinator, id)).transactionState.endsWith('Commit')) throw ended()
     const details = `producer ${producerId}, open since ${new Date(startMs).toISOString()}`

@@ -35,7 +35,10 @@ export interface OpenWrite extends TopicPartition, ProducerState {
 
 const HANGS_AFTER_MS = thresholdOf('transaction-hangs') * 60_000
 
-/** Matches the partitions' open transactions to the coordinators' transactions. `unclaimed` lists unmatched ones. */
+/**
+ * Matches the transactions that are open in the partitions with those that the coordinators report. `unclaimed` lists
+ * the ones that have no match.
+ */
 export function matchWrites(coordinated: readonly TransactionState[], writes: readonly OpenWrite[], nowMs: number) {
   const byProducer = groupBy(writes, ({ producerId }) => producerId)
   const unclaimed = new Set(writes)

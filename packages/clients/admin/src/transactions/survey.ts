@@ -29,7 +29,8 @@ const PARTITIONS_PER_STEP = 500
 
 /**
  * Compares the open transactions in the partitions with those that the coordinators report. `orphans` is reliable only
- * if the session may describe every transactional id. Otherwise a hidden transaction would look like an orphan.
+ * if the user is authorized to describe every transactional id. Otherwise, a transaction that the user cannot see would
+ * look like an orphan.
  */
 export async function surveyTransactions(
   { cluster, clock }: Session,

@@ -15,7 +15,10 @@ import { requireShareGroups } from '../queues/share-level.ts'
 import { type GroupReports, leaderReports, type ReportQuestion } from './share-reports.ts'
 import { partitionFindings } from './share-sentences.ts'
 
-/** The state of a share group as brokers report it. Facts that the user may not read are undefined or omitted. */
+/**
+ * The state of a share group, as reported by the brokers. Any data that the user is not authorized to read is undefined
+ * or omitted.
+ */
 export interface QueueFacts {
   readonly state: GroupState
   readonly partitions: readonly SharePartitionLag[]

@@ -16,7 +16,7 @@ export const leaderReport: Schema<LeaderReport> = {
   description: "The leader's report on the partition, in the same format as the response of GET /groups/deliveries."
 }
 
-/** A leader has state for a partition only while members are fetching from that partition. */
+/** A leader keeps state for a partition only while group members are fetching from it. */
 export type GroupReports = LeaderReports<LeaderReport>
 
 /** The optional fields narrow the query. `partition` requires `topic`, and `offset` requires `partition`. */

@@ -4,7 +4,7 @@ import { type Finding, problem, remark } from '../health/finding.ts'
 import { recordText } from '../queues/queue.ts'
 import type { LeaderReport } from './share-reports.ts'
 
-/** A short description of a record's state. The sentences say what it is waiting for and what happens next. */
+/** Describes a record's state in a few sentences. They say what the record is waiting for and what happens next. */
 export interface RecordSentences {
   /** Scripts may compare this value in the `--json` output, so its wording must not change. */
   readonly status: string

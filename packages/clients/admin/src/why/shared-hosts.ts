@@ -1,7 +1,7 @@
 import { groupBy } from '@gregor/base'
 import type { KnownBroker } from '../brokers/known.ts'
 
-/** Warns if several replicas are on one host even though another host in the same rack has no replica. */
+/** Warns if several replicas share a host even though another host in the same rack has no replica. */
 export function sharedHosts(replicas: readonly number[], brokers: readonly KnownBroker[]): string[] {
   const members = brokers.filter(({ id }) => replicas.includes(id))
   const used = new Set(members.map(({ host }) => host))

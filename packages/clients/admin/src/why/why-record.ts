@@ -113,7 +113,7 @@ function deadLetterSentences({ letter, wasRedriven }: NonNullable<RecordFacts['d
   }
 }
 
-/** Brokers store the fact that a record is finished, but not the reason. */
+/** Brokers store only that a record is finished. They do not store why. */
 function doneSentences({ question, queue }: RecordFacts, startOffset: number): RecordSentences {
   const { group, topic, partition, offset } = question
   const details = ['A worker accepted it, or the group dropped it. It will not be delivered again.']

@@ -24,17 +24,20 @@ const HEADER_BYTES_MIN = 24
 export interface ConsumerOptions extends Isolation {
   /** Returns the exclusive end offset at which to stop reading a partition. By default, the consumer never stops. */
   readonly endOf?: (place: TopicPartition) => number
-  /** Returns a new offset if the position is out of range, or throws. By default, gaps are skipped and reported. */
+  /** Called if the position is out of range. Returns a new offset or throws. The default skips and reports gaps. */
   readonly outOfRange?: (position: FetchPosition, log: { readonly start: number; readonly end: number }) => number
   /** The size limit for a fetch from one leader. A batch that exceeds the limit is still returned in full. */
   readonly fetchBytesMax?: number
   /** Makes `poll` start the next fetches before it returns. */
   readonly prefetch?: boolean
-  /** Records that stay buffered longer than this are refetched, because they may have been compacted or deleted. */
+  /**
+   * How long a record may stay in the buffer. An older record is fetched again, because it may have been compacted or
+   * deleted in the meantime.
+   */
   readonly bufferedMsMax?: number
   /** Leaders are refreshed at this interval, so that a hung leader is detected before its fetch times out. */
   readonly leadersAgeMsMax?: number
-  /** Waits for an unavailable leader indefinitely. Storage errors still fail after the retry timeout. */
+  /** If true, waits indefinitely for an unavailable leader. Storage errors are thrown after the retry timeout. */
   readonly waitsForLeaders?: boolean
   /** Called when the memory held by fetched records changes. */
   readonly onBuffered?: (bytes: number) => void
@@ -56,7 +59,7 @@ export interface ConsumerRecord extends KafkaRecord, TopicPartition {}
 export class Consumer {
   readonly #context: ClientContext
   readonly #options: ConsumerOptions
-  /** The partition that has waited longest comes first. */
+  /** The cursors are ordered so that the partition that has waited the longest comes first. */
   readonly #cursors = new Map<string, Cursor>()
   readonly #slots = new Map<number, FetchSlot>()
   readonly #alarm: Alarm
@@ -64,7 +67,10 @@ export class Consumer {
   #leaders: ReadonlyMap<string, number> = new Map()
   #leadersExpireMs = -Infinity
   #failure: unknown
-  /** True if the last poll hit its limit while skipping to its start offset. A refetch would repeat that work. */
+  /**
+   * True if the last poll reached its limit while it was still skipping the records before the start offset. Fetching
+   * the data again would repeat that work.
+   */
   #isSkipping = false
 
   constructor(context: ClientContext, options: ConsumerOptions = {}) {
@@ -135,7 +141,7 @@ export class Consumer {
     return fetched.sort((a, b) => byPlace(a.place, b.place))
   }
 
-  /** Assigns the partitions and reads each to its `endOf`, unless the context stops. Then closes the consumer. */
+  /** Assigns the partitions and reads each one to its `endOf`, or until the context stops. Closes the consumer. */
   async *readToEnd(start: readonly FetchPosition[]): AsyncGenerator<Fetched> {
     this.assign(start)
     try {
@@ -164,7 +170,7 @@ export class Consumer {
         }
       }
     } catch (error) {
-      // Return the records that precede the undecodable batch. The next poll will hit that batch again.
+      // Return the records before the batch that cannot be decoded. The next poll will reach that batch again.
       if (records.length === 0) throw error
     } finally {
       this.#reportBuffered()
@@ -176,8 +182,8 @@ export class Consumer {
   async #awaitRecords({ waitMs = WAIT_MS_MAX, signal = this.#context.stopping }: PollOptions): Promise<void> {
     await this.#refreshLeaders()
     if (this.#failure === undefined && !signal.aborted) {
-      // After stale records are dropped, wait for the full timeout. Otherwise a caller that polls infrequently with a
-      // short timeout might never get any records.
+      // If stale records were just dropped, wait for the maximum time. Otherwise, a caller that polls infrequently with
+      // a short timeout might never get any records.
       const delayMs = this.#dropStale() ? WAIT_MS_MAX : Math.min(waitMs, WAIT_MS_MAX)
       this.#startFetches()
       if (this.#filled().length === 0) await this.#sleep(Math.max(delayMs, 1), signal)
@@ -282,8 +288,8 @@ export class Consumer {
     if (code === ErrorCode.NONE) {
       cursor.fill(result, this.#nowMs())
       if (cursor.isFilled) this.#moveToEnd(cursor)
-      // An empty result below the high watermark does not count as a success. The fetch may have timed out during a
-      // read from the bucket, and that read may have failed later.
+      // An empty result below the high watermark is not treated as a success. The fetch may have timed out while the
+      // leader was reading from the bucket, and that read may later have failed.
       if (cursor.isFilled || cursor.offset >= result.highWatermark) cursor.failingSinceMs = undefined
       return undefined
     }

@@ -30,7 +30,7 @@ export class Cursor implements FetchPosition {
   offset: number
   /** Monotonic time at which the buffered records arrived. */
   filledAtMs = 0
-  /** The monotonic time at which the current run of failures at this offset began. */
+  /** The monotonic time of the first of the consecutive failures at this offset. */
   failingSinceMs: number | undefined
   #fetched: Buffered | undefined
   #nextBatch = 0
@@ -71,7 +71,7 @@ export class Cursor implements FetchPosition {
     return { place: { topic: this.topic, partition: this.partition }, records, nextOffset }
   }
 
-  /** Decodes at most one record. Returns undefined if the record precedes the position or the batch has ended. */
+  /** Decodes at most one record. Returns undefined if the record is before the cursor or the batch has ended. */
   step(limits: UnpackLimits): KafkaRecord | undefined {
     const { records, nextOffset } = this.#fetched!
     const header = this.#open?.header ?? records.batches[this.#nextBatch++]

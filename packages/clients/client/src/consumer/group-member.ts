@@ -23,7 +23,7 @@ const JOINING = 0
 const LEAVING = -1
 
 export interface Assignment {
-  /** Incremented each time the member is removed from the group. Other members may then consume its partitions. */
+  /** Incremented each time the member is removed from the group, after which others may consume its partitions. */
   readonly incarnation: number
   /** Sorted by topic id. Topics without assigned partitions are omitted. */
   readonly topics: readonly { readonly topicId: string; readonly partitions: readonly number[] }[]
@@ -34,7 +34,7 @@ export interface MemberOptions {
   readonly subscription:
     | { readonly subscribedTopicNames: readonly string[] }
     | { readonly subscribedTopicRegex: string }
-  /** If true, a member that has joined the group waits indefinitely for an unavailable coordinator. */
+  /** If true, a member that has joined the group keeps waiting for as long as the coordinator is unavailable. */
   readonly outlastsCoordinator?: boolean
   readonly onAssignment?: () => void
 }
@@ -100,7 +100,7 @@ export class GroupMember {
 
   /**
    * Await this before returning records. If the process was suspended (Ctrl-Z, laptop sleep), the group may have
-   * reassigned the member's partitions, so this waits for the next heartbeat response.
+   * reassigned the member's partitions. In that case, this method waits for the next heartbeat response.
    */
   async awake(): Promise<void> {
     await this.#heartbeatAfterSuspension
@@ -115,7 +115,8 @@ export class GroupMember {
 
   /**
    * Sends a request to the coordinator on behalf of the member, and retries on transient errors. Returns undefined if
-   * the member was removed after `incarnation` began. The heartbeat loop then rejoins. `what` is the error prefix.
+   * the member was removed from the group after `incarnation` began. In that case, the heartbeat loop rejoins the
+   * group. `what` is the prefix for error messages.
    */
   async request<Value>(
     { what, incarnation }: { readonly what: string; readonly incarnation: number },

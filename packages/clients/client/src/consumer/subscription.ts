@@ -70,7 +70,7 @@ export class Subscription {
     return this.#member.assignment === this.#applied
   }
 
-  /** Applies the latest assignment. Call this before each poll, once the previous poll's records are processed. */
+  /** Applies the latest assignment. Call this before each poll, after processing the records from the previous poll. */
   async sync(): Promise<void> {
     const isCurrent = await this.isCurrent()
     const { assignment } = this.#member

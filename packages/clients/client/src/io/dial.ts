@@ -22,7 +22,7 @@ export interface DialOptions {
   readonly tls?: ClientTls | undefined
   /** Undefined to skip SASL authentication. */
   readonly sasl?: SaslLogin | undefined
-  /** Advice from the front end. It is added to the error on a timeout, or if the listener may require TLS. */
+  /** Advice from the calling program. It is added to the error after a timeout, or if the listener may require TLS. */
   readonly advice?: { readonly timeout: string; readonly tls: string }
 }
 
@@ -136,8 +136,8 @@ class SocketWire implements Wire {
   }
 
   /**
-   * A listener with a different security protocol closes the connection at the first request. A TLS listener does the
-   * same if it rejects the client certificate.
+   * A listener that uses a different security protocol closes the connection when it receives the first request. So
+   * does a TLS listener that rejects the client certificate.
    */
   #closed(): string {
     if (this.#hasResponded) return `${this.#place} closed the connection; see its log`

@@ -11,7 +11,7 @@ export interface RecordMetadata {
 
 export type SendResult = RecordMetadata | { readonly error: KafkaError }
 
-/** A record whose sender is waiting for a per-record result. */
+/** A record whose sender is waiting for its individual result. */
 export interface TrackedRecord {
   readonly record: NewRecord
   result: SendResult | undefined
@@ -21,7 +21,7 @@ export interface Batch {
   readonly builder: BatchBuilder
   /** Set for batches from `Producer.send`. Batches from `Producer.append` keep only the encoded records. */
   readonly tracked?: readonly TrackedRecord[]
-  /** The first codec is the one normally used. The others are fallbacks for a single record that is too large. */
+  /** The first codec is used normally. The others are tried only if a single record is too large. */
   readonly codecs: readonly CompressionCodec[]
   /** False once the batch has been sent. From then on, the batch must not change. */
   isOpen: boolean
@@ -36,9 +36,9 @@ export function trackedBatch(tracked: readonly TrackedRecord[], codecs: Batch['c
 }
 
 /**
- * A leader rejects a batch as a whole. This function stores the error in the tracked records that caused the rejection,
- * and returns the remaining records as two new batches. It throws the error if a record from `append` caused the
- * rejection.
+ * A leader can only reject a batch as a whole. This function assigns the error to the tracked records that caused the
+ * rejection, and returns the remaining records as two new batches. If a record from `append` caused the rejection, it
+ * throws the error instead.
  */
 export function splitRejected(batch: Batch, error: RecordRejectedError): Batch[] {
   const { builder, tracked, codecs } = batch

@@ -6,8 +6,8 @@ export interface HoldLimits {
 }
 
 /**
- * Buffers a stream until it ends, goes idle or exceeds `bytesMax`. After that, items pass through as they arrive. Any
- * error in a typical file is therefore found before the first record is written.
+ * Buffers a stream until it ends, goes idle or exceeds `bytesMax`. After that, items pass through as they arrive. For a
+ * file of typical size, this means that any error is found before the first record is written.
  */
 export async function* holdBack<Piece>(
   source: AsyncIterable<Piece>,

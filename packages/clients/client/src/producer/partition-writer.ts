@@ -11,10 +11,16 @@ import { advance, type BatchIdentity, type IdentitySource } from './producer-ids
 const IN_FLIGHT_MAX = 5
 /** The approximate encoded size of a record, excluding its key, value and headers. */
 const RECORD_OVERHEAD_BYTES = 16
-/** A record above this size skips the first codec, because brokers close the connection if a request is very large. */
+/**
+ * A record above this size is not tried with the first codec, because a broker closes the connection when it receives a
+ * very large request.
+ */
 const UNCOMPRESSED_BYTES_MAX = 8_000_000
 
-/** The log has lost the producer's state, for example after an unclean election. The batch was not written. */
+/**
+ * These errors mean that the log has lost the producer's state, for example after an unclean election. The batch was
+ * not written.
+ */
 const lostStateErrors: ReadonlySet<number | undefined> = new Set([
   ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
   ErrorCode.UNKNOWN_PRODUCER_ID
@@ -46,7 +52,7 @@ export class PartitionWriter {
   readonly #place: TopicPartition
   readonly #name: string
   readonly #queue: Batch[] = []
-  /** The identity of the first batch in the queue. It is held only while the queue is draining. */
+  /** The identity of the first batch in the queue. It is set only while the queue is being drained. */
   #identity: BatchIdentity | undefined
   #isPipelining = false
   #draining: Promise<void> | undefined
@@ -83,8 +89,8 @@ export class PartitionWriter {
   }
 
   /**
-   * Starts sending. Returns a promise that resolves when the queue is drained, or undefined if it is already empty.
-   * Failures are reported through the tracked records or the owner.
+   * Starts sending. Returns a promise that resolves when the queue is drained, or undefined if the queue is already
+   * empty. Failures are reported to the tracked records or to the owner.
    */
   drain(): Promise<void> | undefined {
     if (this.#draining === undefined && this.#queue.length > 0) this.#draining = this.#run()
@@ -132,13 +138,13 @@ export class PartitionWriter {
     }
     if (this.#owner.failure !== undefined) throw this.#owner.failure.error
     const attempt = async () => this.#send(batch, (this.#identity ??= await ids?.acquire(this.#name)))
-    // Without a producer id, resending after a lost response could duplicate the batch.
+    // Without a producer id, a retry after a lost response could duplicate the batch.
     const retryIf = (error: unknown) => isTransient(error) && (ids !== undefined || error.code !== undefined)
     try {
       return await retry(context, attempt, { signal, retryIf })
     } catch (error) {
-      // For records from `append` and for transactions, fail instead of restarting the sequence, because earlier
-      // records may have been lost.
+      // If the records come from `append` or belong to a transaction, fail instead of resetting the sequence number,
+      // because earlier records may have been lost.
       const mayRestart = batch.tracked !== undefined && transactionalId === null && !!this.#identity?.baseSequence
       if (error instanceof RecordRejectedError) this.#splice(0, 1, splitRejected(batch, error))
       else if (mayRestart && error instanceof KafkaError && lostStateErrors.has(error.code)) {
@@ -154,7 +160,7 @@ export class PartitionWriter {
     if (!this.#isPipelining || identity === undefined || this.#owner.failure !== undefined) return
     for (const [index, batch] of this.#queue.slice(0, IN_FLIGHT_MAX).entries()) {
       // Do not pipeline the last batch, so that it can grow while others are in flight. Do not pipeline tracked batches
-      // either, because removing a rejected record would shift the later sequence numbers.
+      // either, because removing a rejected record from one would shift the sequence numbers of the following batches.
       const isGrowing = batch.isOpen && index > 0 && index === this.#queue.length - 1
       if (isGrowing || batch.tracked !== undefined) return
       batch.isOpen = false
@@ -169,7 +175,7 @@ export class PartitionWriter {
     return produceBatch(this.#owner.context.cluster, { ...this.#place, records }, this.#owner)
   }
 
-  /** The error has no code, because the last error code does not show whether an earlier attempt wrote the batch. */
+  /** This error has no code, because the last code does not reveal whether an earlier attempt wrote the batch. */
   #timedOut(cause: KafkaError): KafkaError {
     return new KafkaError(`cannot write to ${this.#name}: ${cause.message}`, { cause })
   }

@@ -33,9 +33,9 @@ export const advance = (identity: BatchIdentity, records: number): BatchIdentity
 })
 
 /**
- * A pool of idle producer ids that is shared by short-lived producers. A log remembers each id for a day, so using a
- * new id for every HTTP request would exhaust the broker's memory. With a pool, a partition never has more ids than its
- * peak number of concurrent writers.
+ * A pool of idle producer ids that short-lived producers share. A log remembers each id for a day, so using a new id
+ * for every HTTP request would exhaust the broker's memory. With a pool, the number of ids in a partition never exceeds
+ * the peak number of concurrent writers.
  */
 export class ProducerIdPool extends LruMap<BatchIdentity[]> {
   constructor() {
@@ -46,7 +46,7 @@ export class ProducerIdPool extends LruMap<BatchIdentity[]> {
 export class IdempotentIds implements IdentitySource {
   readonly #cluster: Cluster
   readonly #pool: ProducerIdPool
-  /** All partitions can use a new producer id, but each of them can start at sequence 0 only once with that id. */
+  /** A new producer id is shared by all partitions, but each partition may start at sequence 0 only once per id. */
   #fresh: { readonly id: Promise<ProducerId>; readonly usedIn: Set<string> } | undefined
 
   constructor(cluster: Cluster, pool = new ProducerIdPool()) {

@@ -12,7 +12,7 @@ import { TransactionManager, type TransactionOptions } from './transaction-manag
 
 /** This is below the default of max.message.bytes. */
 export const DEFAULT_BATCH_BYTES_MAX = 1_000_000
-/** `ready` blocks as long as at least this many bytes are unacknowledged. */
+/** `ready` blocks while the number of unacknowledged bytes is at or above this limit. */
 const BUFFERED_BYTES_MAX = 32 << 20
 /** Limits the number of in-flight requests when `send` writes to a topic with many partitions. */
 const CONCURRENT_PARTITIONS_MAX = 32
@@ -21,11 +21,14 @@ export interface ProducerOptions {
   /** Defaults to -1 (all), which makes the producer idempotent. */
   readonly acks?: -1 | 0 | 1
   readonly compression?: CompressionCodec
-  /** If the leader rejects a single record as too large, these codecs are tried in order. */
+  /** If the leader rejects a single record as too large, the producer retries it with each of these codecs in order. */
   readonly fallbackCompression?: readonly CompressionCodec[]
   /** A batch that is still too large for the topic is split. */
   readonly batchBytesMax?: number
-  /** Cancels retries. By default, they continue after `stopping` is aborted, so that queued records are written. */
+  /**
+   * Aborting this signal cancels retries. By default, retries continue even after `stopping` is aborted, so that queued
+   * records are still written.
+   */
   readonly signal?: AbortSignal
   readonly idPool?: ProducerIdPool
   readonly transaction?: TransactionOptions

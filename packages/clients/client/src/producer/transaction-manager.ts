@@ -22,8 +22,9 @@ export interface TransactionOptions {
 }
 
 /**
- * The transaction state of a producer. This requires transaction.version 2 (KIP-890), in which brokers add partitions
- * and groups implicitly. Each transaction has its own epoch, so a delayed request cannot affect the next transaction.
+ * The transaction state of a producer. This requires transaction.version 2 (KIP-890), where brokers add partitions and
+ * groups to a transaction implicitly. Each transaction has its own epoch, so a delayed request cannot affect the next
+ * transaction.
  */
 export class TransactionManager implements IdentitySource {
   readonly #context: ClientContext

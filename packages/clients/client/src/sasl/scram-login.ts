@@ -18,7 +18,7 @@ export async function logInByScram(
   const { header, bare } = formatClientFirst(user, nonce)
   const response = (await send(Buffer.from(header + bare))).toString()
   const first = parseServerFirst(response)
-  // A fake broker could request a low iteration count, and then brute-force the password from the proof.
+  // A rogue broker could request a low iteration count and then brute-force the password from the client's proof.
   if (first === undefined || !first.nonce.startsWith(nonce) || first.iterations < scramIterations.min) {
     throw new KafkaError(`the broker sent an invalid ${mechanism} message`)
   }

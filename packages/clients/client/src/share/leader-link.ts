@@ -95,7 +95,7 @@ export class LeaderLink {
     })
   }
 
-  /** Takes over a lock that a previous leader granted, so that its acknowledgements go to this leader. */
+  /** Takes over a lock that a previous leader granted, so that acknowledgements for the lock go to this leader. */
   adopt(lock: number): Promise<void> {
     return this.#requests.run(async () => {
       const isOpen = this.#openSession() !== undefined
@@ -148,7 +148,8 @@ export class LeaderLink {
           deliveries.push({ ...record, topic, partition, lock, lockMs })
         }
         for (const offset of gaps) skipped.push({ ...at, offset, type: 'gap' })
-        // Another client may be able to decode these records. Otherwise they are archived at the delivery limit.
+        // Another client may be able to decode these records. If none can, they are archived when they reach the
+        // delivery limit.
         for (const offset of unreadable) skipped.push({ ...at, offset, type: 'release' })
         if (unreadable.length > 0)
           this.#session.remark(`${partitionText(at)}: the batch at offset ${unreadable[0]} cannot be decoded`)
@@ -157,7 +158,7 @@ export class LeaderLink {
     return { deliveries, faults, skipped, hasGaps: skipped.some(({ type }) => type === 'gap') }
   }
 
-  /** Sends at most one acknowledgement per lock. If a lock has a second one, another request is scheduled for it. */
+  /** Sends at most one acknowledgement per lock. Any other acknowledgement for that lock goes in a later request. */
   async #sendWaiting(): Promise<void> {
     const ofLocks = [...groupBy(this.#waiting, ({ lock }) => lock).values()]
     this.#waiting = ofLocks.flatMap((all) => all.slice(1))
@@ -177,7 +178,7 @@ export class LeaderLink {
     if (!share.open) for (const { lock } of sent) if (this.#locks.get(lock)?.isKeyed === true) this.#locks.detach(lock)
     for (const own of groupBy(sent, ({ topicId, partition }) => `${topicId}:${partition}`).values()) {
       const outcome = outcomeAt(own[0]!)
-      // If one lock is lost, all acknowledgements for its partition fail. Bisect the list to find the lost lock.
+      // A single lost lock makes all acknowledgements for the partition fail. Bisect the list to find that lock.
       if (outcome.status === 'lost' && own.length > 1) await this.#sendHalves(own)
       else for (const one of own) this.#settle(one, outcome)
     }
@@ -190,7 +191,8 @@ export class LeaderLink {
   }
 
   #settle({ lock, type, resolve }: Waiting, outcome: Outcome): void {
-    // Keep the lock after a failed renewal. If renewals are disabled, the error is the same as for a lost lock.
+    // Keep the lock if a renewal fails, because a broker that has renewals disabled returns the same error as for a
+    // lost lock.
     if (type === 'renew' && outcome.status === 'done') this.#locks.renew(lock, outcome.lockMs)
     if (outcome.status !== 'done' && movedCodes.has(outcome.errorCode)) this.#locks.detach(lock)
     else if (type !== 'renew' && outcome.status !== 'failed') this.#locks.remove(lock)

@@ -12,7 +12,10 @@ interface Lock {
   /** True if the record has a key. In a group with key ordering, the lock on such a record survives a leader change. */
   readonly isKeyed: boolean
   readonly lockMs: number
-  /** The lock's expiry time. It is measured from the leader's response, so the lock has certainly expired by then. */
+  /**
+   * The time at which the lock expires. It is measured from the arrival of the leader's response, so the lock is
+   * certain to have expired by then.
+   */
   endMs: number
 }
 
@@ -36,7 +39,7 @@ export class Locks {
     return this.#locks.size
   }
 
-  /** Returns the number of the new lock, which replaces any earlier lock on the record. */
+  /** Returns the number that identifies the new lock. This lock replaces any earlier lock on the record. */
   add(place: RecordPlace, leader: number, { lockMs, isKeyed }: Pick<Lock, 'lockMs' | 'isKeyed'>): number {
     const earlier = this.#byPlace.get(keyOf(place))
     if (earlier !== undefined) this.remove(earlier)
@@ -71,7 +74,7 @@ export class Locks {
     for (const [number, lock] of this.#locks) if (lock.leader === leader) this.detach(number)
   }
 
-  /** Keeps the lock only if another leader may honor it. */
+  /** Detaches the lock from its leader. A keyed lock is kept, because another leader may honor it. */
   detach(lock: number): void {
     const known = this.#locks.get(lock)
     if (known?.isKeyed === true) known.leader = undefined

@@ -2,10 +2,10 @@ import type { ShareConsumer } from './share-consumer.ts'
 
 type Take = ShareConsumer['take']
 
-/** Like the leaders, the client starts every Nth `take` with a lower-priority topic, so that no topic is starved. */
+/** Every Nth `take` starts with a lower-priority topic, so that no topic is starved. Leaders use the same rule. */
 const TAKES_PER_REVERSAL = 10
 
-/** A leader applies share.topic.priority only to its own partitions, so poll all leaders one priority at a time. */
+/** Each leader applies share.topic.priority only to its own partitions, so poll them all for one priority at a time. */
 export function takeByPriority(
   consumer: { readonly take: Take },
   topics: readonly string[],
@@ -27,7 +27,10 @@ function ranksOf(topics: readonly string[], priority: readonly string[]): string
   return [...named, topics.filter((topic) => !priority.includes(topic))].filter(({ length }) => length > 0)
 }
 
-/** The lower priorities take turns being first. Otherwise two busy priorities could starve the one between them. */
+/**
+ * The lower priorities take turns going first. Otherwise, a busy high priority and a busy low priority could starve the
+ * one in the middle.
+ */
 function rotated(ranks: string[][], take: number): string[][] {
   if (take % TAKES_PER_REVERSAL !== 0 || ranks.length < 2) return ranks
   const lower = ranks.slice(1).toReversed()

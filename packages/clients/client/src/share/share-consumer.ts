@@ -29,11 +29,14 @@ const finalCodes: ReadonlySet<number | undefined> = new Set([
 ])
 
 export interface ConsumerOptions extends ShareSubscription {
-  /** Fetches from all partitions of the topics, regardless of the subscription and assignment. Leaders allow this. */
+  /**
+   * If true, the consumer fetches from every partition of the topics, regardless of its subscription and assignment.
+   * Partition leaders accept such fetches.
+   */
   readonly everyPartition?: boolean
-  /** How long the acknowledgement of a keyed record waits for a new partition leader. 0 disables the wait. */
+  /** How long to wait for a new partition leader when acknowledging a record that has a key. 0 disables the wait. */
   readonly newLeaderWaitMs?: () => number
-  /** Records that exceed these limits are released. */
+  /** The consumer releases any records that exceed these limits. */
   readonly unpack?: UnpackLimits
 }
 
@@ -85,7 +88,7 @@ export class ShareConsumer {
     return this.#member.assignment.length > 0
   }
 
-  /** Whether the last poll reached every assigned partition and saw all available records. */
+  /** Whether the last poll fetched from every assigned partition and saw all available records. */
   get seesAll(): boolean {
     return this.isAssigned && this.#routes?.areComplete === true && this.#faults.length === 0 && !this.#isInGaps
   }
@@ -135,7 +138,7 @@ export class ShareConsumer {
     return outcome
   }
 
-  /** Releases the records that are still acquired, and leaves the group. */
+  /** Leaves the group after releasing any records that are still acquired. */
   async close(): Promise<void> {
     this.#isClosed = true
     this.#alarm.ring()
@@ -210,7 +213,7 @@ export class ShareConsumer {
     return []
   }
 
-  /** Only the last leader in a round may delay its response to wait for records. It may wait until `endMs`. */
+  /** Only the fetch from the last leader in a round waits for records. It waits until `endMs` at the latest. */
   async #pollLeaders(options: TakeOptions, endMs: number): Promise<Delivery[]> {
     const { topics, bytesMax = DEFAULT_BYTES_MAX } = options
     const routes = Array.from(await this.#currentRoutes(), ([leader, all]) => ({
@@ -223,7 +226,7 @@ export class ShareConsumer {
     for (const [index, { leader, partitions }] of rotated.entries()) {
       const recordsMax = options.recordsMax - deliveries.length
       if (recordsMax === 0) break
-      // Responses on a connection are ordered, so a fetch that waits for records would delay acknowledgements.
+      // Responses on a connection arrive in order, so a fetch that waits for records would delay acknowledgements.
       const mayWait = index === rotated.length - 1 && !this.#isInGaps && !this.#alarm.hasRung && this.locksHeld === 0
       const waitMs = mayWait ? Math.max(0, Math.floor(endMs - this.#session.clock.monotonicMs())) : 0
       const fetched = await this.#recordingFailure(

@@ -22,7 +22,7 @@ export interface ShareSubscription {
   readonly topics: readonly string[]
 }
 
-/** A share group member (KIP-932). After joining, it sends heartbeats and waits indefinitely for a coordinator. */
+/** A share group member (KIP-932). Once it has joined, it sends heartbeats and survives any coordinator outage. */
 export class ShareMember {
   readonly id: string
   readonly #session: ConsumerSession

@@ -32,9 +32,9 @@ const versions = { min: 2 }
 const CLOSING_EPOCH = -1
 
 /**
- * A share session with one leader. The session handles one request at a time, and lasts as long as its connection. A
- * request-level failure closes both the session and the connection, because the next session epoch is then unknown. The
- * leader then releases the member's locks.
+ * A share session with one leader. The session handles one request at a time and lasts as long as its connection. A
+ * request-level failure closes both the session and the connection, because the next session epoch is no longer known.
+ * When that happens, the leader releases the member's locks.
  */
 export class ShareSession {
   readonly #connection: Connection
@@ -114,7 +114,7 @@ export class ShareSession {
       checked(response.errorCode, `group ${this.#member.groupId}`, response.errorMessage)
       return response
     } catch (error) {
-      // If the connection is still open, the request was not sent because its version is unsupported.
+      // If the connection is still open, the request was never sent, because the broker does not support its version.
       const isUnsupported = error instanceof KafkaError && error.code === undefined && this.open
       this.#connection.close()
       throw isUnsupported ? new KafkaError(error.message, { code: ErrorCode.UNSUPPORTED_VERSION }) : error

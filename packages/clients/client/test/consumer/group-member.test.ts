@@ -56,7 +56,7 @@ function scripted(script: readonly Answer[], { served = [ConsumerGroupHeartbeatA
     cluster: new Cluster({ bootstrap: [{ host: '127.0.0.1', port: 1 }], dial: () => Promise.resolve(connection) }),
     clock: { wallMs: () => nowMs, monotonicMs: () => nowMs },
     pause: async (delayMs: number, until?: AbortSignal) => {
-      // The wait between heartbeats lasts until something wakes the member.
+      // The member waits between heartbeats until something wakes it up.
       if (delayMs === 1000) {
         await new Promise<void>((resolve) => {
           resume = resolve

@@ -78,7 +78,7 @@ function setUp(
     onWritten: (_, records, baseOffset) => written.push([records, baseOffset]),
     ...options
   })
-  /** Appends one record per letter. An upper-case letter fills a batch. */
+  /** Appends one record per letter. An uppercase letter produces a record that fills a whole batch. */
   const add = (letters: string, partition = 0) => {
     for (const letter of letters) producer.append('t', partition, recordOf(letter))
   }

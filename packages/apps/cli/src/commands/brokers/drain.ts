@@ -22,7 +22,7 @@ export interface DrainOptions {
 
 const POLL_INTERVAL_MS = 2000
 const SAMPLES_MAX = 30
-/** The command asks less often why replicas are stuck, because each request makes the controller compute a plan. */
+/** Asking why replicas are stuck makes the controller compute a plan, so the command asks only at this interval. */
 const REASONS_INTERVAL_MS = 30_000
 /** If all remaining replicas are stuck for this long, an operator has to intervene. */
 const STUCK_TIMEOUT_MS = 30_000
@@ -41,7 +41,7 @@ export async function drain(session: TerminalSession, id: number, options: Drain
   return report(options.json === true && first.moving > 0 ? await watch.poll() : first, watch)
 }
 
-/** Even if the controller has found a target for every replica, a leaderless partition cannot be copied. */
+/** A partition without a leader cannot be copied, even if the controller has found a target for every replica. */
 function dryRunReport(status: DrainStatus): Report {
   const { broker, replicas, stuck } = status
   if (replicas === 0) return { json: status, text: `Broker ${broker} has no replicas to move.` }

@@ -1,6 +1,9 @@
 import { type FetchPosition, partitionText } from '@gregor/client'
 
-/** Counts offsets if the range is known, so that compacted records are included. Otherwise counts printed records. */
+/**
+ * If the range is known, progress is measured in offsets, which accounts for records that were compacted away.
+ * Otherwise, it is measured in printed records.
+ */
 export class ConsumeProgress {
   readonly total: number | undefined
   readonly #positions: Map<string, number> | undefined

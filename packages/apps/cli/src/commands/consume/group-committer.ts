@@ -56,7 +56,7 @@ export class GroupCommitter {
     })
   }
 
-  /** Handles rebalances and commits if necessary. Returns false once all assigned partitions are read to the end. */
+  /** Handles rebalances and any pending commit. Returns false once all assigned partitions have been fully read. */
   async sync(): Promise<boolean> {
     await this.#subscription!.sync()
     if (this.#context.clock.monotonicMs() - this.#committedAtMs >= COMMIT_INTERVAL_MS) await this.#commit()
@@ -85,7 +85,7 @@ export class GroupCommitter {
     const { start } = this.#options
     const added = await offsetsAt(this.#context.cluster, without(places, start), logPlace.earliest)
     const positions = [...without(start, without(start, places)), ...added]
-    // Commit the start offsets first. Otherwise the next member could start further ahead and skip records.
+    // Commit the start offsets first. Otherwise, the next member could start at a later offset and skip records.
     for (const position of positions) this.printed(position)
     return positions
   }

@@ -10,8 +10,8 @@ export interface OffsetSpan {
 }
 
 /**
- * Decides whether a number with ten or more digits is an offset or a timestamp in milliseconds, based on the
- * partitions' offset ranges. Throws an InvalidInputError if both are plausible or neither is.
+ * Uses the offset ranges of the partitions to decide whether a number with ten or more digits is an offset or a
+ * timestamp in milliseconds. Throws an InvalidInputError if both meanings are plausible, or if neither is.
  */
 export function meaningOf(number: number, spans: readonly OffsetSpan[]): 'offset' | 'time' {
   const asOffset = `write offset:${number} for an offset`

@@ -61,7 +61,7 @@ async function rangesOf(session: TerminalSession, topic: string, options: Export
   const { from = 'beginning', to = 'end' } = options
   const places = selectPartitions(topic, await session.cluster.topic(topic), options.partition)
   const [first, last] = await Promise.all([from, to].map((text) => parsePosition(session.cluster, places, text)))
-  // An offset cannot be compared with a time, because their order may differ between partitions.
+  // An offset cannot be compared with a time, because which one comes first may vary by partition.
   if (first!.kind === last!.kind && first!.value > last!.value)
     throw new InvalidInputError(`--from ${from} is after --to ${to}`)
   const isolation = { readCommitted: options.uncommitted !== true }

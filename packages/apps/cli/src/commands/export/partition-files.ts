@@ -11,7 +11,7 @@ const OVERHEAD_BYTES = 200
 export interface Destination {
   readonly fileSystem: FileSystem
   readonly folder: string
-  /** Only one row group is in memory at a time. A file that reaches `fileBytes` is closed after that row group. */
+  /** Only one row group is in memory at a time. A file ends with the row group that brings it to `fileBytes`. */
   readonly limits?: { readonly rowGroupBytes: number; readonly fileBytes: number }
 }
 
@@ -93,7 +93,7 @@ export class PartitionFiles {
   async #begin(firstOffset: number): Promise<OpenFile> {
     const { fileSystem } = this.#destination
     const name = `${partitionText(this.#place)}-${String(firstOffset).padStart(20, '0')}.parquet`
-    // A killed export may have left a hidden file with this name.
+    // An export that was killed may have left behind a hidden file with this name.
     await fileSystem.remove(this.#hiddenPath(name))
     return {
       handle: await fileSystem.open(this.#hiddenPath(name), 'create'),

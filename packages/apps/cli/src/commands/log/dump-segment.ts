@@ -21,7 +21,7 @@ import { copyRecord, recordJson } from '../consume/print-record.ts'
 import type { DumpedFile } from './dumped-file.ts'
 import type { Report } from '../../report.ts'
 
-/** No valid batch is this large, so a larger one is reported as corrupt. */
+/** No valid batch decompresses to this size, so a batch that exceeds it is reported as corrupt. */
 const DECOMPRESSED_BYTES_MAX = 1 << 30
 
 const codecNames = Object.fromEntries(Object.entries(CompressionCodec).map(([name, id]) => [id, name.toLowerCase()]))

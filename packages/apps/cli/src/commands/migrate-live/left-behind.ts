@@ -10,7 +10,7 @@ export interface KafkaTopic {
   readonly configs: readonly Pick<ConfigEntry, 'name' | 'value' | 'source'>[]
 }
 
-/** Configs that only Kafka brokers use, or that would make Gregor reject old records or change their timestamps. */
+/** These configs either apply only to Kafka, or would make Gregor reject old records or change their timestamps. */
 const neverCopied = [
   'follower.replication.throttled.replicas',
   'leader.replication.throttled.replicas',
@@ -22,7 +22,10 @@ const neverCopied = [
   'unclean.leader.election.enable'
 ]
 
-/** Includes every config that Gregor rejects, because MirrorMaker could not create a topic with such a config. */
+/**
+ * Returns the configs that MirrorMaker must not copy. These include every config that Gregor rejects, because
+ * MirrorMaker would fail to create a topic with such a config.
+ */
 export function excludedConfigs(topics: readonly KafkaTopic[]): string[] {
   const rejected = topics
     .flatMap(({ configs }) => configs)

@@ -12,7 +12,7 @@ export interface MirrorSettings {
   readonly gregor: MirrorEnd
   /** The replication factor of all topics that MirrorMaker creates. */
   readonly replicas: number
-  /** The largest `max.message.bytes` of Kafka's topics. */
+  /** The largest `max.message.bytes` among the topics in Kafka. */
   readonly batchBytesMax: number
   readonly excludedConfigs: readonly string[]
 }

@@ -16,7 +16,7 @@ export async function offsetMap(cluster: Cluster, partitions: readonly TopicPart
   return offsetsByPartition(await offsetsAt(cluster, partitions, logPlace[place]))
 }
 
-/** Returns the offset that was reached. That offset is before `end` if a transaction is open. */
+/** Returns the offset at which reading stopped. It is less than `end` if a transaction is open. */
 async function* committedRecords(
   cluster: Cluster,
   from: FetchPosition,
@@ -32,7 +32,10 @@ async function* committedRecords(
   return offset
 }
 
-/** True if only markers and aborted records remain before `end`. MirrorMaker never advances its offset past them. */
+/**
+ * True if only transaction markers and aborted records remain before `end`. MirrorMaker never advances its offset past
+ * such records.
+ */
 export async function isNothingLeft(cluster: Cluster, from: FetchPosition, end: number): Promise<boolean> {
   const first = await committedRecords(cluster, from, { end, bytesMax: 64 << 10 }).next()
   return first.done === true && first.value >= end

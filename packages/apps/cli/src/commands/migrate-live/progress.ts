@@ -9,7 +9,7 @@ export interface TopicProgress {
   readonly name: string
   readonly partitions: number
   readonly missingPartitions: number
-  /** The number of Kafka offsets that may still have to be copied, including markers, aborted records and gaps. */
+  /** The number of Kafka offsets that may not have been copied yet, including markers, aborted records and gaps. */
   readonly behind: number
 }
 
@@ -51,7 +51,7 @@ export async function mirrorProgress(sides: Sides, inventory: Inventory): Promis
   const { kafka, gregor } = sides
   const { copies } = inventory
   const originals = inventory.topics.flatMap(({ name, partitions }) => partitionsOf(name, partitions))
-  // Read the positions before reading the end offsets. A record that arrives in between then counts as not copied.
+  // Read the positions before the end offsets, so that a record that arrives in between is treated as not yet copied.
   const positions = await mirrorPositions(gregor, copies.get(positionsTopic) ?? 0)
   const starts = await offsetMap(kafka, originals, 'earliest')
   const ends = await offsetMap(kafka, originals, 'latest')

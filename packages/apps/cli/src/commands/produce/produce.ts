@@ -118,8 +118,8 @@ async function* queued(session: TerminalSession, writing: Writing): AsyncGenerat
 }
 
 /**
- * Returns the length of the longest line that fits in a record, so that input without line breaks is rejected early.
- * With JSON input or compression, the record size is not known until the line is complete.
+ * Returns the maximum length of a line that can fit in a record, so that input without line breaks can be rejected
+ * early. With JSON input or compression, the record size is not known until the line is complete.
  */
 function lineBytesMax({ messageBytesMax, options }: Writing): number {
   return options.lines === 'json' || options.compression !== 'none' ? READ_BYTES_MAX : messageBytesMax

@@ -20,10 +20,10 @@ import { OffsetForLeaderEpochApi } from '@gregor/protocol/messages/offset-for-le
 const NO_OFFSET = -1
 
 /**
- * Makes a redrive resumable. Sending jobs and marking their dead letters are separate steps. A transaction cannot make
- * them atomic, because share groups read aborted records by default. Instead, a run saves a partition's end offset as a
- * checkpoint before it first writes to that partition, and removes the checkpoint when it finishes. If a run finds a
- * checkpoint, it reads from that offset to learn which jobs were already sent.
+ * Makes a redrive resumable. A redrive first sends the jobs and then marks their dead letters. A transaction cannot
+ * make these two steps atomic, because share groups read aborted records by default. Instead, a run saves the end
+ * offset of a partition as a checkpoint before its first write to that partition. It removes the checkpoint when it
+ * finishes. If a later run finds a checkpoint, it reads from that offset to learn which jobs were already sent.
  */
 export class RedriveProgress {
   readonly sentBefore = new Set<string>()
@@ -53,7 +53,7 @@ export class RedriveProgress {
     for (const end of ends) this.#checkpoints.set(partitionText(end), end)
   }
 
-  /** Removes the checkpoints. Call this once all jobs that this run or earlier runs sent are marked as redriven. */
+  /** Removes the checkpoints. Call this once every sent job is marked as redriven, including jobs from earlier runs. */
   async finish(): Promise<void> {
     const cleared = Array.from(this.#checkpoints.values(), (at) => ({ ...at, offset: NO_OFFSET }))
     if (cleared.length > 0) await this.#deadLetters.save(cleared)

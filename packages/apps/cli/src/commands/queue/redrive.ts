@@ -33,7 +33,7 @@ export interface RedriveOptions {
   readonly execute?: boolean
 }
 
-/** A dead letter and the reason for skipping it, if any. `sentBefore` means that an interrupted run has sent it. */
+/** A dead letter, with the reason if it is skipped. `sentBefore` means that an interrupted run already sent it. */
 interface Planned {
   readonly letter: DeadLetter
   /** Undefined if the dead letter contains no copy of the job and the original record has been deleted. */
@@ -110,8 +110,8 @@ class Redrive {
       if (this.totals.shown.length === 0) await this.#deadLetters.checkMarking()
       await this.#send(chunk)
       add(this.totals, chunk)
-      // If the dead letter of a rejected job cannot be requeued, stop marking dead letters as resent. Otherwise that
-      // dead letter would be skipped. From then on, only the checkpoints show what was sent.
+      // If the dead letter of a rejected job cannot be requeued, stop marking dead letters as resent, because later
+      // runs would otherwise skip it. From that point on, the checkpoints are the only record of what was sent.
       isMarking &&= await this.#requeueRejected(chunk)
       if (isMarking) await this.#deadLetters.markRedriven(chunk.map(({ letter }) => letter))
     }
@@ -135,7 +135,7 @@ class Redrive {
     this.#hasSeenAll = true
   }
 
-  /** The topic may have been deleted, and a preview must still list its jobs. */
+  /** The topic may have been deleted, but a preview must still list its jobs. */
   async #retentionMsOf(topic: string): Promise<number> {
     if (!this.#retentions.has(topic) && (await this.#sources.partitionsOf(topic)) > 0)
       this.#retentions.set(topic, await retentionMsOf(this.#session.cluster, topic))

@@ -45,8 +45,8 @@ const asLines =
   }
 
 /**
- * A delay starts when each job is read, because standard input may stay open for days. Throws an InvalidInputError if
- * the jobs would expire before delivery.
+ * Each job's delay starts when the job is read, because standard input may stay open for days. Throws an
+ * InvalidInputError if the jobs would expire before they are delivered.
  */
 export function timeHeaders(schedule: Schedule, startMs: number): (nowMs: number) => [string, string][] {
   const deliveryMs = moment(schedule.deliverAt, schedule.delay)

@@ -73,7 +73,7 @@ async function warnOfLosses(
     )
 }
 
-/** Whether the group has completed all records of the topics. Returns false if that cannot be determined. */
+/** Whether the group has finished processing all records in the topics. Returns false if this cannot be determined. */
 async function isEmpty({ cluster, pause }: Session, { group, topics }: Queue): Promise<boolean> {
   const reading = cluster.coordinator(group, pause).then((coordinator) => shareOffsets(coordinator, group))
   const own = (await unlessFailed(reading))?.filter(({ topic }) => topics.includes(topic)) ?? []

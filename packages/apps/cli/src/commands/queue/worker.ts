@@ -33,7 +33,7 @@ export interface WorkerParts {
   readonly isEmpty: () => Promise<boolean>
 }
 
-/** The number of attempts with each result. `unconfirmed` means that the acknowledgement was rejected or unanswered. */
+/** The number of attempts per outcome. `unconfirmed` means that the acknowledgement was rejected or got no response. */
 export type Tally = Record<'accepted' | 'released' | 'rejected' | 'unconfirmed', number>
 
 type WorkerSession = Pick<Session, 'clock' | 'pause' | 'remark' | 'stopping'>
@@ -103,7 +103,7 @@ export class Worker {
   async #isFinished(): Promise<boolean> {
     const { untilEmpty, untilIdle = Infinity } = this.#options
     const nowMs = this.#session.clock.monotonicMs()
-    // A worker that cannot reach its partitions cannot know whether it is idle.
+    // A worker that cannot reach all its partitions has no way to tell whether the queue is empty.
     if (!this.#parts.consumer.seesAll) this.#busyAtMs = undefined
     else if (nowMs - (this.#busyAtMs ??= nowMs) >= untilIdle) return true
     return untilEmpty === true && this.#parts.isEmpty()
@@ -152,7 +152,7 @@ export class Worker {
     return ending
   }
 
-  /** A command keeps running if its lock is lost, because stopping it halfway would not undo its effects. */
+  /** If the job's lock is lost, the command keeps running, because stopping it halfway would not undo its effects. */
   async #keepLock(delivery: Delivery, ended: AbortSignal): Promise<void> {
     const { pause, remark } = this.#session
     for (let { lockMs } = delivery; ;) {

@@ -8,8 +8,8 @@ const place = { topic: 't', partition: 0 }
 const values = ['a', null, '', 'x'.repeat(70_000), 'Zürich\0', 'b', null, 'c']
 
 /**
- * Returns batches of three or more records, starting at offset 10. Compaction has removed offset 13 and the last
- * offsets.
+ * Returns batches of three or more records, starting at offset 10. Compaction has removed offset 13 and the offsets at
+ * the end.
  */
 function fetched(fromOffset: number): FetchedRecords {
   const recordAt = (index: number) => ({

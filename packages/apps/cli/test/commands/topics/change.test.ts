@@ -5,7 +5,7 @@ import type { Session } from '@gregor/admin'
 import { type Address, Cluster, type Connection } from '@gregor/client'
 import { trim as trimTopic } from '../../../src/commands/topics/change.ts'
 
-/** The record count and the leader of each partition of the topic `orders`. */
+/** The number of records in each partition of the topic `orders`, and the partition's leader. */
 const partitions = [
   { leader: 1, end: 10 },
   { leader: 2, end: 20 },

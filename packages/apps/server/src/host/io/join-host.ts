@@ -11,7 +11,7 @@ export interface Host {
   readonly config: NodeConfig
   ready(): void
   serve(node: Pick<GregorNode, 'answer' | 'accept'>): void
-  /** Requests the metrics or health of the whole host. This is used for connections that the host has handed over. */
+  /** Asks the host for its combined metrics or health, on behalf of a connection that the host passed on. */
   readonly ask: (url: string) => Promise<AdminResponse>
   /** Disconnects from the host so that this process can exit. */
   leave(): void
@@ -21,7 +21,7 @@ export interface Host {
 export async function joinHost(): Promise<Host | undefined> {
   if (process.send === undefined) return undefined
   const send = (message: FromProcess): void => void process.send?.(message)
-  // The host may restart immediately after a kill -9, so this process must release its ports and directories.
+  // After a kill -9, the host may be restarted immediately, so this process must release its ports and directories.
   const onOrphaned = (): void => void process.kill(process.pid, 'SIGKILL')
   process.on('disconnect', onOrphaned)
   const { file, properties } = await new Promise<Extract<ToProcess, { type: 'start' }>>((resolve) => {
@@ -38,7 +38,7 @@ export async function joinHost(): Promise<Host | undefined> {
         else if (message.type === 'connection' && socket) node.accept(socket as Socket, Buffer.from(message.first))
       })
     },
-    // This process does not outlive the host.
+    // A response always arrives, because this process does not outlive the host.
     ask: async (url) => (await requests.ask(url))!,
     leave: () => {
       process.off('disconnect', onOrphaned)

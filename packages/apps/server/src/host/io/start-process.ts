@@ -28,7 +28,7 @@ export function startProcess(
     // Only the host notifies systemd. It does so once all brokers are ready.
     environment: { NOTIFY_SOCKET: undefined }
   })
-  // A message to an exiting process is dropped.
+  // Ignore the error that occurs if a message is sent while the process is exiting.
   child.on('error', () => {})
   const send = (message: ToProcess): void => void child.send(message, () => {})
   send({ type: 'start', file, properties })

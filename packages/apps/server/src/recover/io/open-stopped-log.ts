@@ -12,8 +12,9 @@ import { readDirectoryIdentities } from '../../node/meta-properties.ts'
 const ports = { fileSystem: nodeFileSystem, logger: silentLogger }
 
 /**
- * Runs `work` on a node's metadata log while holding the directory lock. With `onCopy`, `work` gets a temporary copy,
- * and the node may be running. The copy is needed because merely opening a LevelDB database rewrites its files.
+ * Runs `work` on a node's metadata log while holding the directory lock. With `onCopy`, `work` gets a temporary copy
+ * instead, so the node can keep running. The copy is needed because merely opening a LevelDB database rewrites its
+ * files.
  */
 export async function withMetadataLog<Value>(
   { nodeId, metadataDir }: NodeConfig,
