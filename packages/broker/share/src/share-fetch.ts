@@ -35,10 +35,10 @@ export interface ShareFetchOptions {
   readonly onGone: (task: () => void) => () => void
 }
 
-/** The time allowed for loading partitions and skipping delayed records, even if the fetch has no wait time. */
+/** How long a fetch may spend loading partitions and skipping delayed records, even if its max wait is 0. */
 const LOAD_MS = 500
 
-/** The fetch part of a ShareFetch. It acquires records from the session's partitions, and waits if there are none. */
+/** The fetch part of a ShareFetch request. It acquires records from the session's partitions or waits for some. */
 export class ShareFetch implements Waiter {
   readonly #options: ShareFetchOptions
   readonly #delivery: Delivery
@@ -46,7 +46,7 @@ export class ShareFetch implements Waiter {
   readonly #delivered = new Map<SharePartition, Delivered>()
   readonly #refused = new Map<SessionPartition, Refusal>()
   readonly #entries = new Map<SharePartition, SessionPartition>()
-  /** Partitions that appear to have records, but whose reads have returned nothing since the last wait. */
+  /** Partitions that appear to have records, but from which nothing could be read since the last wait. */
   readonly #exhausted = new Set<SharePartition>()
   #bytes = 0
   #isGone = false
@@ -102,7 +102,7 @@ export class ShareFetch implements Waiter {
     }
   }
 
-  /** Drops unsaved deliveries. If the group orders by key, the next leader must know about every delivery. */
+  /** Removes deliveries that could not be saved. With key ordering, the next leader must know about every delivery. */
   async #dropUnsaved(): Promise<void> {
     for (const [partition, { saved }] of this.#delivered) {
       if (saved === undefined || (await saved)) continue
@@ -156,7 +156,7 @@ export class ShareFetch implements Waiter {
       offset !== undefined && this.#wantsMore();
       offset = partition.fetchOffset
     ) {
-      // A response must contain each batch only once, in order.
+      // The batches in a response must be in order and must not repeat.
       if (offset <= delivered.lastOffset) break
       const before = delivery.records
       const maxBytes = Math.max(1, limits.maxBytes - this.#bytes)
@@ -167,7 +167,7 @@ export class ShareFetch implements Waiter {
         delivered,
         maxBytes,
         isFirst: this.#bytes === 0,
-        // A fetch waits for a slow bucket only once. It never waits while it holds record locks.
+        // A fetch waits for a slow tiered storage read at most once, and never while it holds record locks.
         waitsForTier: this.#bytes === 0 && this.#exhausted.size === 0,
         room,
         isWanted
@@ -180,7 +180,7 @@ export class ShareFetch implements Waiter {
     if (delivered.acquired.length > 0) this.#delivered.set(partition, delivered)
   }
 
-  /** Waits for records. If there is more to scan, such as scheduled records, it merely yields to the event loop. */
+  /** Waits for records. If there is more to scan, such as scheduled records, this only yields to the event loop. */
   #wait(untilMs: number): Promise<void> {
     const { clock, scheduler } = this.#options.ports
     const partitions = [...this.#entries.keys()]
@@ -193,7 +193,7 @@ export class ShareFetch implements Waiter {
         timer.cancel()
         for (const partition of partitions) partition.waiters.delete(this)
         this.#exhausted.clear()
-        // Everything that arrives in this event-loop iteration goes into one response.
+        // Defer, so that all records that arrive in this event-loop iteration are returned in one response.
         scheduler.defer(resolve)
       }
       const timer = scheduler.after(Math.max(0, Math.ceil(untilMs - clock.monotonicMs())), end)
@@ -224,7 +224,7 @@ export class ShareFetch implements Waiter {
   }
 }
 
-/** Returns the memory for the next read. `bytes` is the amount read so far. Waits only if the fetch is still empty. */
+/** Returns the memory for the next read, given the `bytes` read so far. Only an empty fetch waits for memory. */
 function capacityAfter(room: FetchMemory, bytes: number): FetchMemory {
   return {
     tryTake: (atLeastBytes, wantedBytes) => room.tryTake(atLeastBytes, wantedBytes),

@@ -23,7 +23,7 @@ export const refusalWhileOff: Refusal = { errorCode: ErrorCode.UNSUPPORTED_VERSI
 
 interface Group {
   readonly partitions: Map<string, SharePartition>
-  /** Undefined after a config change, until the rules are resolved again. */
+  /** A config change resets this to undefined until the rules are resolved again. */
   rules: GroupRules | undefined
 }
 
@@ -57,7 +57,7 @@ export class SharePartitionManager implements ShareReports {
     return this.#groups.get(key.groupId)?.partitions.get(nameOf(key))
   }
 
-  /** The log of a partition, if this broker leads it. */
+  /** Returns the partition's log if this broker is the leader. */
   findLog({ topicId, partition }: SharePartitionKey): Result<LedLog, Refusal> {
     const led = this.#isClosed ? err(ErrorCode.NOT_LEADER_OR_FOLLOWER) : this.ports.replicas.ledLog(topicId, partition)
     return led.ok ? led : err({ errorCode: led.error, errorMessage: errorInfo(led.error).message })
@@ -104,8 +104,8 @@ export class SharePartitionManager implements ShareReports {
     if (configs.length === 0 || this.#groups.size + this.sessions.size === 0) return
     if (!this.isOn) return this.#dropAll(refusalWhileOff)
     for (const group of this.#groups.values()) group.rules = undefined
-    // Wait until the logs have applied their new configs. Scheduled records can then be copied before a shorter
-    // retention time deletes them.
+    // Wait until the logs have applied their new configs, so that scheduled records can be copied before a shorter
+    // retention time causes them to be deleted.
     this.ports.scheduler.defer(() => {
       for (const { partitions } of this.#groups.values())
         for (const partition of partitions.values()) partition.advance(nowOf(this.ports.clock))

@@ -45,7 +45,7 @@ export interface TakeOptions {
 
 /** How long a partition stays loaded after its last session ends. The delay allows for a worker restart. */
 const IDLE_MS = 300_000
-/** The minimum and maximum size of a read. Within these limits, a read covers roughly the requested record count. */
+/** The minimum and maximum size of a read. Within these limits, the size depends on the requested record count. */
 const READ_BYTES = { min: 64 * 1024, max: 1024 * 1024 }
 
 const notLeader = (errorMessage: string): Refusal => ({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, errorMessage })
@@ -55,7 +55,9 @@ const stillLoading: Refusal = {
   errorMessage: "The partition leader is still loading the group's locks. Try again"
 }
 
-/** The error that a fetch gets for each kind of fencing. If it is undefined, the fetch reloads the state instead. */
+/**
+ * The error that a fetch returns for each kind of fencing. Undefined means that the fetch reloads the state instead.
+ */
 const FETCH_REFUSALS: Readonly<Record<Fencing, Refusal | undefined>> = {
   'other-leader': notLeader('This broker no longer leads the partition'),
   'state-replaced': undefined,
@@ -65,7 +67,7 @@ const FETCH_REFUSALS: Readonly<Record<Fencing, Refusal | undefined>> = {
   }
 }
 
-/** A share partition on its leader. Connects the record states to the log, the coordinator and the timers. */
+/** A share partition on the leader. This class connects the record states to the log, coordinator and timers. */
 export class SharePartition implements LogWatcher {
   readonly key: SharePartitionKey
   readonly topic: string
@@ -77,7 +79,7 @@ export class SharePartition implements LogWatcher {
   readonly waiters = new Set<Waiter>()
   /** Undefined until the state is loaded. */
   state: ShareState | undefined
-  /** Set once the partition is closed. Holds the error that later fetches get. */
+  /** Set once the partition is closed. Contains the error to return to subsequent fetches. */
   closed: { readonly refusal: Refusal | undefined } | undefined
   readonly #options: SharePartitionOptions
   readonly #backoffs: Backoff
@@ -217,7 +219,7 @@ export class SharePartition implements LogWatcher {
   }
 
   /**
-   * Returns false if the next leader might not know about the delivery. If this broker is still the leader and only the
+   * Returns false if the next leader might not know about the delivery. If this broker is still the leader but the
    * coordinator is unavailable, the records are delivered anyway and the write is retried. Withholding the records
    * would use up their delivery attempts.
    */
@@ -308,7 +310,7 @@ export class SharePartition implements LogWatcher {
     await this.#inheritLocks(state)
   }
 
-  /** Reads the records that a previous leader may have locked, because workers can renew locks without fetching. */
+  /** Reads the records that a previous leader may have locked. Workers can renew those locks without fetching first. */
   async #inheritLocks(state: ShareState): Promise<void> {
     const { replicas, clock } = this.#options.ports
     this.#isInheriting = true
@@ -348,7 +350,7 @@ export class SharePartition implements LogWatcher {
     this.wakeNext()
   }
 
-  /** An obsolete timer is left running. A spurious wakeup is cheaper than resetting the timer for every lock. */
+  /** Leave an obsolete timer running, because a spurious wakeup is cheaper than resetting the timer for every lock. */
   #setTimer(state: ShareState): void {
     const { clock, scheduler } = this.#options.ports
     const now = nowOf(clock)

@@ -19,7 +19,7 @@ export interface AcknowledgeRequest extends Member {
   readonly epoch: number
   readonly isRenewAck: boolean
   readonly partitions: readonly RequestedPartition[]
-  /** Returns the error if the member may not read a partition, or undefined if it may. */
+  /** Returns an error if the member is not allowed to read the partition. Otherwise returns undefined. */
   readonly refusalOf: (partition: TopicPartition) => Refusal | undefined
 }
 
@@ -126,7 +126,7 @@ function updateSession(
   return invalid(`The share session was closed because ${unknown.length} of its partitions do not exist`)
 }
 
-/** Resolves once the acknowledgements are saved. A session's final request also releases its other records. */
+/** Resolves once the acknowledgements are saved. A session's last request also releases unacknowledged records. */
 async function acknowledgeAll(
   manager: SharePartitionManager,
   session: ShareSession,
@@ -163,7 +163,9 @@ function acknowledgeOne(
   return Promise.resolve(log.ok ? notHeld(read.value[0]!.firstOffset) : log.error)
 }
 
-/** If the group orders by key, a member may hold a lock from a previous leader before it has fetched from this one. */
+/**
+ * With key ordering, a member that has not fetched from this leader yet may still hold a lock from a previous leader.
+ */
 function openForInheritedLocks(manager: SharePartitionManager, key: SharePartitionKey): SharePartition | undefined {
   const opened = ordersByKey(manager.rulesOf(key.groupId)) ? manager.open(key) : undefined
   if (opened?.ok !== true) return undefined
@@ -201,7 +203,8 @@ async function fetchAll(
   for (const [entry, refusal] of refused) responses.of(entry).fetchRefusal = refusal
   for (const [{ key, leaderEpoch }, { batches, acquired }] of delivered) {
     const response = Object.assign(responses.of(key), { batches, acquired, leaderEpoch })
-    // Omit the error, because clients discard a partition's records if it has an error. The next fetch will report it.
+    // Omit the error, because clients discard the records of a partition that has an error. The next fetch will report
+    // the error.
     delete response.fetchRefusal
   }
 }

@@ -18,14 +18,14 @@ export interface SessionPartition extends TopicPartition {
 
 export type OpenPartition = (key: SharePartitionKey) => Result<SharePartition, Refusal>
 
-/** Tracks the partitions on this broker from which a member fetches or in which it holds locks (KIP-932). */
+/** Tracks the partitions on this broker that a member fetches from or holds locks in (KIP-932). */
 export class ShareSession {
   readonly groupId: string
   readonly holder: Holder
   readonly partitions = new Map<string, SessionPartition>()
   readonly holding = new Set<SharePartition>()
   epoch = 1
-  /** Counts fetches, so that each one starts with a different partition. */
+  /** The number of fetches so far. It is used to start each fetch at a different partition. */
   fetches = 0
   isClosed = false
   /** Called once when the session closes. */
@@ -68,7 +68,7 @@ export class ShareSession {
     if (joined?.closed !== undefined) this.holding.delete(joined)
   }
 
-  /** Releases the session's records, unless the member continues in `successor`. */
+  /** Releases the session's records, unless the session is being replaced by `successor`. */
   close(successor?: ShareSession): void {
     this.isClosed = true
     for (const partition of this.holding) {

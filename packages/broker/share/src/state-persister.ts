@@ -38,8 +38,9 @@ export interface StatePersisterOptions {
 }
 
 /**
- * Reads and writes one share partition's state at its coordinator. Only one write is in flight at a time. The next
- * write includes all changes made in the meantime. Failed calls are retried until the coordinator fences this leader.
+ * Reads and writes one share partition's state through the share coordinator. Only one write is in flight at a time.
+ * The next write includes all changes made in the meantime. Failed calls are retried until the coordinator fences this
+ * leader.
  */
 export class StatePersister {
   readonly #options: StatePersisterOptions
@@ -95,15 +96,15 @@ export class StatePersister {
     return outcome
   }
 
-  /** Fails the callers that are waiting for the next write. Callers of the current write still get its outcome. */
+  /** Fails the callers that are waiting for the next write. The write that is in flight completes normally. */
   close(refusal: Refusal): void {
     this.#closedBy = refusal
     for (const response of this.#waiting.splice(0)) response(refusal)
   }
 
   /**
-   * Removes the state of lost records. Otherwise, new records at the same offsets would count as complete. Returns
-   * undefined if the persister is closed or fenced.
+   * Removes the saved state of records that were lost from the log. Otherwise, new records at the same offsets would be
+   * treated as completed. Returns undefined if the persister is closed or fenced.
    */
   async #withoutLostRecords(saved: SavedState, previous: StateSummary): Promise<SavedState | undefined> {
     const { ports, key, leaderEpoch, log } = this.#options
@@ -177,7 +178,7 @@ export class StatePersister {
 
 const problemOf = ({ errorCode, errorMessage }: StateOutcome): string => errorMessage ?? errorInfo(errorCode).message
 
-/** Returns the error for a member whose acknowledgements were in this write. */
+/** Returns the error to send to a member whose acknowledgements were part of this write. */
 function refusalOf(outcome: StateOutcome): Refusal | undefined {
   if (outcome.errorCode === ErrorCode.NONE) return undefined
   if (FENCINGS.has(outcome.errorCode)) {

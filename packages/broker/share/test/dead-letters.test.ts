@@ -202,7 +202,10 @@ test.each(['deliver-at', 'expires-at'])(
   }
 )
 
-/** Creates a topic with a 7-day retention and jobs due in 30 days and in 6 days. A worker fetches once and leaves. */
+/**
+ * Creates a topic with 7-day retention and writes jobs that are due in 30 days and in 6 days. A worker then fetches
+ * once and leaves.
+ */
 async function withDelays(leader = withDeadLetters({ configs: copying })): Promise<Leader> {
   leader.produce([30, 6].map((days) => ({ headers: { 'deliver-at': leader.time.nowMs + days * dayMs } })))
   const worker = leader.worker()

@@ -39,7 +39,7 @@ interface Known {
   readonly key: string
   readonly dueMs: number
   deliveries: number
-  /** Deliveries that were lost in a leader change. */
+  /** The number of deliveries that the broker lost track of during a leader change. */
   uncounted: number
   lock?: { readonly worker: Worker; readonly endMs: number } | undefined
   verdict?: Verdict

@@ -2,7 +2,7 @@ import { validate } from '@gregor/admin'
 import { integer, type Schema, string } from '@gregor/admin/schema'
 import type { HttpRequest } from '@gregor/http'
 
-/** Forms send numbers as strings. Pages send back whole rows, which have more fields than a route needs. */
+/** Be lenient, because HTML forms send numbers as strings and the UI sends entire rows, including unneeded fields. */
 const lenient = { allowsQuotedNumbers: true, ignoresUnknown: true }
 
 export const inputOf = <Value>(schema: Schema<Value>, value: unknown): Value => validate(schema, value, lenient)

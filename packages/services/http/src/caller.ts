@@ -21,18 +21,18 @@ export interface OpenSession extends Session {
   readonly close: () => void
 }
 
-/** A principal and its client address. A caller may outlive its request, but is always subject to the current ACLs. */
+/** A principal and its client address. This object may outlive its request, but the current ACLs always apply to it. */
 export interface Caller {
   /** For example `User:alice`. */
   readonly principal: string
   readonly address: string
   /** For example `may(permissions.topic.read, 'orders')`. Omit the name for cluster permissions. Nothing is logged. */
   may(permission: Permission, name?: string): boolean
-  /** Describes the permission, as in 'Delete on topic orders', if the caller lacks it. Logs nothing. */
+  /** If the caller lacks the permission, returns a description such as 'Delete on topic orders'. Logs nothing. */
   lacks(permission: Permission, name?: string): string | undefined
-  /** Writes to the audit log and fails with 403 if the caller lacks the permission. */
+  /** If the caller lacks the permission, writes an audit log entry and fails with 403. */
   require(permission: Permission, name?: string): void
-  /** Writes a change to the audit log. Can also record details that the Kafka request omits, such as the old value. */
+  /** Writes a change to the audit log, optionally with details that the Kafka request omits, such as the old value. */
   changed(change: { readonly operation: string; readonly resource: string; readonly details?: string }): void
   /** The session's Kafka requests use the caller's permissions and quotas. Close the session after use. */
   openSession(options?: { readonly clientId?: string; readonly timeoutMs?: number }): OpenSession

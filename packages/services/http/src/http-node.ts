@@ -6,7 +6,7 @@ import type { Caller } from './caller.ts'
 /** Per-node state that routes share. */
 export interface Part<State> {
   open(node: HttpNode): State
-  /** Called when the node is stopping but still serving Kafka requests. */
+  /** Called during shutdown, while the node is still serving Kafka requests. */
   close?(state: State): void | Promise<void>
 }
 

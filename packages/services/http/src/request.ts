@@ -20,7 +20,7 @@ export interface HttpRequest {
   readonly body: (bytesMax?: number) => Promise<Buffer>
   /** Returns undefined for an empty body. Fails with 400 if the JSON is invalid or more than 100 levels deep. */
   readonly json: (bytesMax?: number) => Promise<unknown>
-  /** Streams a body of any length, as an alternative to `body`. Reading may overlap with a streamed response. */
+  /** Streams a body of any length, as an alternative to `body`. The response can be streamed at the same time. */
   readonly chunks: () => AsyncIterable<Buffer>
   /** Aborts when the response is complete, the client disconnects, or the node shuts down. */
   readonly signal: AbortSignal

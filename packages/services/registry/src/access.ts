@@ -25,7 +25,7 @@ export function requirePermission(caller: Caller, action: Action, scope: string)
   else if (action !== 'read') caller.require(permissions.cluster.alterConfigs)
 }
 
-/** A caller that may read a schema may also read its references, because it could not use the schema otherwise. */
+/** A caller who may read a schema may also read its references, because the schema would otherwise be unusable. */
 export function mayReadVersion(caller: Caller, state: RegistryState, place: VersionKey): boolean {
   const reached = new Set([place])
   for (const version of reached) {

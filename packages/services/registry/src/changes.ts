@@ -11,7 +11,7 @@ import { register, type Setting } from './proposals.ts'
 interface Kind<Input, Output> {
   /** `administer` requires a permission on the cluster, regardless of the scope. */
   readonly action: Action | 'administer'
-  /** True if the change sets a value. Such a change is idempotent. It needs a valid name and free registry space. */
+  /** True if the change sets a value. Such changes are idempotent and need a valid name and space in the registry. */
   readonly sets: boolean
   readonly decide: (setting: Setting, input: Input) => Decision<Output> | Promise<Decision<Output>>
 }
@@ -29,7 +29,7 @@ const table = {
   DeleteSchemaContext: { action: 'administer', sets: false, decide: byState(deleteContext) },
   SetSchemaConfig: { action: 'configure', sets: true, decide: byState(setConfig) },
   DeleteSchemaConfig: { action: 'configure', sets: false, decide: byState(deleteConfig) },
-  // In import mode, the caller chooses the schema ids. All subjects share these ids.
+  // In import mode, the caller chooses the schema ids, which affects all subjects because they share one id space.
   SetSchemaMode: { action: 'administer', sets: true, decide: byState(setMode) },
   DeleteSchemaMode: { action: 'administer', sets: false, decide: byState(deleteMode) }
 } as const

@@ -18,7 +18,7 @@ export interface Parsed {
   readonly normalize: boolean
 }
 
-/** Compares schemas on behalf of the core, which has no schema parser. Stored schemas are parsed lazily. */
+/** Compares schemas on behalf of the `core` module, which has no schema parser. Stored schemas are parsed lazily. */
 export class Comparer {
   readonly #formats: SchemaService
   readonly #plain = new WeakMap<Version, Facts | undefined>()
@@ -29,7 +29,7 @@ export class Comparer {
     this.#formats = formats
   }
 
-  /** If `isLookup` is set, the function also accepts a schema that could no longer be registered. */
+  /** If `isLookup` is set, a schema is accepted even if it could no longer be registered. */
   async parse(
     state: RegistryState,
     sent: Proposal,
@@ -51,7 +51,7 @@ export class Comparer {
     sent: Proposal,
     { normalize, versions }: { readonly normalize: boolean; readonly versions: readonly Version[] }
   ): Promise<Version | undefined> {
-    // Most producers send the latest version exactly as it is stored, so no parsing is needed.
+    // Most producers send the exact text of the latest version, in which case no parsing is needed.
     const best = versions[0] && state.ownerOfId(versions[0])
     const isVerbatim = best?.schema === sent.schema && best.schemaType === sent.schemaType
     if (isVerbatim && referencesText(best) === referencesText(sent)) return versions[0]
@@ -67,7 +67,7 @@ export class Comparer {
     const isSame = (stored: Version, known: Facts | undefined): boolean =>
       referencesText(stored) === references
         ? stored.schema === proposal.schema || known?.fingerprint === facts.fingerprint
-        : // Avro serializers send a schema with its references inlined.
+        : // Avro serializers inline the referenced schemas in the schema that they send.
           references === '' && stored.schemaType === 'AVRO' && known?.resolvedFingerprint === facts.resolvedFingerprint
     const cache = normalize ? this.#normalized : this.#plain
     for (const some of slices(versions.filter(({ schemaType }) => schemaType === proposal.schemaType))) {

@@ -5,7 +5,7 @@ import { contextOf } from './core/subject.ts'
 /** Number of stored schemas to send to the parser at a time. */
 export const SCHEMAS_PER_BATCH = 16
 
-/** The leader's index, which maps schema content to ids. It keeps registration fast as the registry grows. */
+/** An index from schema content to ids, kept by the leader. It keeps registration fast as the registry grows. */
 export class FingerprintIndex {
   readonly #state: RegistryState
   readonly #fingerprintOf: (version: Version) => Promise<string | undefined>

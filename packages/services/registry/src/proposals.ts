@@ -32,7 +32,9 @@ export interface Submission {
   readonly normalize: boolean
 }
 
-/** Finds a matching version. Any broker can do this lookup, because producers re-register on every start. */
+/**
+ * Finds a matching version. Producers re-register their schemas on every start, so any broker can serve this lookup.
+ */
 export async function findRegistered(
   setting: Setting,
   { scope: subject, draft, normalize }: Submission
@@ -77,7 +79,7 @@ export async function lookUp(
   throw errors.noSchema()
 }
 
-/** Checks compatibility with one version, or with all the versions that are checked when a schema is registered. */
+/** Checks compatibility with one version, or with all the versions that a registration would check. */
 export async function testCompatibility(
   setting: Setting,
   submission: Submission,

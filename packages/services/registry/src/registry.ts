@@ -66,13 +66,14 @@ export class Registry {
     return `Producers must run ${named}, but Gregor does not run rules. Use a serializer that runs them, and send its output with a Kafka client or as binary data.`
   }
 
-  /** Returns the readable versions that have this id or GUID. Versions of `subject` come first. */
+  /** Returns the versions that have this id or GUID and that the caller may read. Versions of `subject` come first. */
   async usesOf(caller: Caller, tag: SchemaTag, subject = ''): Promise<Version[]> {
     const uses = await this.store.find((state, isCurrent) => {
       const hint = unaliased(state, qualified(subject))
       const all = versionsTagged(state, tag, hint)
       if (all.length === 0) return undefined
-      // The local copy may be stale. By now, the requested context may have assigned this id to a different schema.
+      // The local copy may be stale. The requested context may have assigned this id to a different schema in the
+      // meantime.
       if (!isCurrent && 'id' in tag && contextOf(all[0]!.subject) !== contextOf(hint)) return undefined
       const readable = all.filter((version) => mayReadVersion(caller, state, version))
       // The message omits the subject. Otherwise a caller could discover all subjects by iterating over ids.

@@ -48,7 +48,7 @@ export function restError(code: RestCode, message: string): HttpError {
   return new HttpError(status, message, { code: status === 503 ? RETRIABLE_CODE : code })
 }
 
-/** One factory per code, as in `errors.malformed('The body is empty.')`. */
+/** One factory per error code, for example `errors.malformed('The body is empty.')`. */
 export const errors = Object.fromEntries(
   Object.entries(RestCode).map(([name, code]) => [name, (message: string) => restError(code, message)])
 ) as Readonly<Record<keyof typeof RestCode, (message: string) => HttpError>>

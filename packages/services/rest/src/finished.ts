@@ -1,7 +1,7 @@
 import { errorResponse, type Route } from '@gregor/http'
 import { restErrorOf } from './errors.ts'
 
-/** Makes a route use Confluent's error codes. Also appends a newline to its responses, for display in a terminal. */
+/** Wraps a route so that it uses Confluent's error codes and ends each response with a newline for terminal use. */
 export const finished = (route: Route): Route => ({
   ...route,
   async handle(request) {

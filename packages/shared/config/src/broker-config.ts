@@ -23,7 +23,7 @@ export interface UnknownKey {
 }
 
 export interface ParsedBrokerConfig {
-  /** Invalid values are replaced with defaults, so the node must not start if `problems` is non-empty. */
+  /** Invalid values are replaced with their defaults here. The node must not start unless `problems` is empty. */
   readonly config: BrokerConfig
   readonly problems: readonly ConfigProblem[]
   readonly unknown: readonly UnknownKey[]

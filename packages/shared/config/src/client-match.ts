@@ -1,6 +1,6 @@
 import { compilePattern, err, ok, type Pattern, type Result } from '@gregor/base'
 
-/** The client attributes that a subscription can match on, with Kafka's names. */
+/** The client attributes that a subscription can match on. The names are the same as in Kafka. */
 const clientAttributes = [
   'client_instance_id',
   'client_id',

@@ -12,7 +12,7 @@ export interface ClientMetricsSubscription {
   readonly matches: ClientMatch
 }
 
-/** Expressions are compiled on every call, so cache the result until a config changes. */
+/** This function compiles the expressions on every call, so callers should cache the result until a config changes. */
 export function clientMetricsSubscriptions(
   image: Pick<ConfigurationsImage, 'configResources'>
 ): ClientMetricsSubscription[] {

@@ -13,7 +13,7 @@ export interface ConfigKey<Value = unknown> {
   /** The inclusive bounds of a number. */
   readonly min?: number
   readonly max?: number
-  /** An additional allowed number outside the bounds, such as -1 for "use the default". */
+  /** An additional value that is allowed despite being outside the bounds, such as -1 for "use the default". */
   readonly also?: number
   /** The allowed values of a string, or of each member of a list. */
   readonly allowed?: readonly string[]
@@ -23,7 +23,7 @@ export interface ConfigKey<Value = unknown> {
   readonly dynamic?: boolean
   /** A `listener.name.NAME.` prefix lets the key be changed without a restart for one broker's listener (KIP-226). */
   readonly dynamicForListener?: boolean
-  /** Marks a key that requests a temporary action. Such a key can only be set dynamically, and only for one broker. */
+  /** Marks a config that triggers a temporary action. It can only be set dynamically, and only for a single broker. */
   readonly whileRunning?: boolean
   /** Marks a Kafka key that is accepted but has no effect. Its documentation says why. Setting it logs a warning. */
   readonly ignored?: boolean
@@ -41,7 +41,7 @@ export interface ConfigKey<Value = unknown> {
   readonly brokerDefault?: string
 }
 
-/** A key definition without its name, which comes from the table. */
+/** A config key definition without its name. The name is the key's property name in the table. */
 type Unnamed<Value> = Omit<ConfigKey<Value>, 'name'>
 type Table = Readonly<Record<string, Unnamed<unknown>>>
 

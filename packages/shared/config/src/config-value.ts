@@ -7,12 +7,12 @@ export type ParsedConfig<Value> =
 const typeBounds = {
   short: { min: -(2 ** 15), max: 2 ** 15 - 1 },
   int: { min: -(2 ** 31), max: 2 ** 31 - 1 },
-  // The bound of a long is 2^63, because Kafka's Long.MAX_VALUE defaults round to that value as doubles.
+  // The bound for a long is 2^63, because that is what Kafka's Long.MAX_VALUE defaults round to as doubles.
   long: { min: -(2 ** 63), max: 2 ** 63 },
   double: { min: -Number.MAX_VALUE, max: Number.MAX_VALUE }
 }
 
-/** Parses a value from a config file or request. On failure, the error describes the allowed values for the user. */
+/** Parses a value from a config file or request. On failure, the error tells the user which values are allowed. */
 export function parseConfigValue<Value>(key: ConfigKey<Value>, text: string): ParsedConfig<Value> {
   const value = valueOf(key, text.trim())
   return value === undefined ? { ok: false, allowed: describeAllowed(key) } : { ok: true, value: value as Value }

@@ -24,7 +24,7 @@ export function scopedName({ listener, mechanism }: ListenerScope, key: string):
   return `${listenerPrefix}${of.toLowerCase()}.${key}`
 }
 
-/** Returns undefined if `name` does not refer to a known key, or the key cannot be set per listener. */
+/** Returns undefined if `name` does not refer to a known key, or if the key cannot be set per listener. */
 export function parseScopedName(name: string): ScopedName | undefined {
   if (!name.startsWith(listenerPrefix)) return undefined
   // Listener names may contain dots.

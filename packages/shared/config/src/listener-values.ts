@@ -50,7 +50,7 @@ export function nameInForce({ explicit }: BrokerConfig, scope: ListenerScope, ke
   return inheritedNames(scopedName(scope, key)).find((name) => (explicit.get(name) ?? '').trim() !== '')
 }
 
-/** Returns the names that set a key only within this scope, in order of precedence. */
+/** Returns the prefixed config names that set a key for this scope only, in order of precedence. */
 function scopedNames({ name, scope }: ConfigKey, { listener, mechanism }: ListenerScope): string[] {
   const ofListener = scopedName({ listener }, name)
   if (scope !== 'mechanism' || mechanism === undefined) return [ofListener]

@@ -1,6 +1,6 @@
 const KNOWN_MAX = 1000
 
-/** Memoizes `resolve` per set of overrides, so that thousands of topics created together are resolved only once. */
+/** Memoizes `resolve` per set of overrides, so that thousands of topics with the same overrides need only one call. */
 export function oncePerOverrides<Value extends object>(
   resolve: (overrides: ReadonlyMap<string, string>) => Value
 ): (overrides: ReadonlyMap<string, string>) => Value {

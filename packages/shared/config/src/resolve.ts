@@ -8,7 +8,7 @@ import { defaultTopicConfig, topicKeys, type TopicConfigValues } from './keys/to
 
 const topicKeyList: readonly ConfigKey[] = Object.values(topicKeys)
 
-/** The sources of a broker's config, in order of precedence. */
+/** The sources of a broker's config values, in order of precedence. */
 const brokerPlaces = [
   { place: 'dynamic', source: ConfigSource.dynamicBroker },
   { place: 'dynamicDefault', source: ConfigSource.dynamicDefaultBroker },
@@ -50,8 +50,8 @@ export function resolveTopicEntry(
 }
 
 /**
- * Resolves a broker key. The broker's dynamic value wins, then the cluster-wide dynamic value, then the file, then the
- * default. An unset listener key falls back to the broker's value.
+ * Resolves a broker config. The order of precedence is the per-broker dynamic value, the cluster-wide dynamic value,
+ * the file and the default. If a listener config is not set, the broker-wide value is used.
  */
 export function resolveBrokerEntry(name: string, sources: BrokerConfigSources): ConfigEntry | undefined {
   const key = brokerKey(name)
@@ -65,7 +65,7 @@ export function listenerKeysIn(sources: BrokerConfigSources): readonly string[] 
   return [...new Set(names)].filter((name) => parseScopedName(name) !== undefined)
 }
 
-/** Resolves a group key. The group's override wins, then the broker's value, then the default. */
+/** Resolves a group config. The order of precedence is the group's override, the broker's value and the default. */
 export function resolveGroupEntry(
   key: ConfigKey,
   overrides: ReadonlyMap<string, string>,
@@ -101,7 +101,7 @@ function entry(key: ConfigKey, synonyms: readonly ConfigSynonym[]): ConfigEntry 
   return { key, name: key.name, value, source, synonyms }
 }
 
-/** Returns the broker's value for a topic key, in that key's unit. Uses the first synonym that is set. */
+/** Returns the broker-level value of a topic config, in the topic config's unit. Uses the first synonym that is set. */
 function brokerSetting(
   key: ConfigKey,
   sources: BrokerConfigSources
@@ -123,9 +123,9 @@ function ownSetting(key: ConfigKey, overrides: ReadonlyMap<string, string>, sour
 }
 
 /**
- * Returns the sources that set a broker key under any of its synonyms. The list starts at the first source that uses
- * the key's own name. For example, as in Kafka, `log.retention.hours` can be listed after `log.retention.ms`, but never
- * on its own.
+ * Returns the sources that set a broker key under any of its synonyms. The list starts with the first source that uses
+ * the key's own name. For example, `log.retention.hours` can be listed after `log.retention.ms`, but never on its own.
+ * This matches Kafka.
  */
 function brokerSynonyms(name: string, sources: BrokerConfigSources): ConfigSynonym[] {
   const names = inheritedNames(name).flatMap((inherited) => synonymsOf(inherited))
@@ -147,5 +147,5 @@ function defaultSynonym(name: string, key: ConfigKey): ConfigSynonym[] {
   return value === undefined ? [] : [{ name, value, source: ConfigSource.default }]
 }
 
-/** Values that were set by older versions or in config files are stored exactly as they were typed. */
+/** Values that were set by older versions or in config files are stored without normalization. */
 const shown = (key: ConfigKey, text: string): string => normalizeConfigText(key, text) ?? text

@@ -1,4 +1,4 @@
-/** The security protocols of listeners, with Kafka's names. */
+/** The listener security protocols. The names are the same as in Kafka. */
 export const securityProtocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const
 export type SecurityProtocol = (typeof securityProtocols)[number]
 

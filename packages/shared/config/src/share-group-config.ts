@@ -7,7 +7,7 @@ export type ShareSettings = ConfigValues<typeof shareKeys>
 
 const keysByName: ReadonlyMap<string, ConfigKey> = new Map<string, ConfigKey>(Object.entries(shareGroupKeys))
 
-/** Resolves a share group's configs. Overrides are clamped to the broker's limits. Unset keys use broker values. */
+/** Resolves a share group's configs. Overrides are clamped to the broker's limits. Defaults come from the broker. */
 export function resolveShareGroupConfig(
   overrides: ReadonlyMap<string, string>,
   broker: ShareSettings

@@ -1,4 +1,4 @@
-/** A broker key that provides a topic key's default, with its unit conversion. */
+/** A broker config that provides the default of a topic config, and the conversion between their units. */
 export interface Synonym {
   readonly name: string
   readonly unitMs?: number

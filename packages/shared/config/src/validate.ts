@@ -47,7 +47,7 @@ export function checkGroupConfigs(configs: ReadonlyMap<string, string>, broker: 
   return checked
 }
 
-/** Recognizes common mistakes: a broker key or limit, a name from an early Kafka version, or a consumer config. */
+/** Suggests the intended key for a broker key or limit, a name from an early Kafka version, or a consumer config. */
 function nearestGroupKey(name: string): string | undefined {
   const bare = name
     .replace(/^group\./, '')
@@ -59,7 +59,7 @@ function nearestGroupKey(name: string): string | undefined {
 const limitsOf = <Kind extends string, Name extends string>(kind: Kind, name: Name) =>
   ({ name: `${kind}.${name}`, least: `group.${kind}.min.${name}`, most: `group.${kind}.max.${name}` }) as const
 
-/** The group configs that the broker limits, each with the broker keys that set the limits. */
+/** The group configs that have broker-level limits, along with the broker configs that define those limits. */
 const limitedGroupKeys = [
   limitsOf('consumer', 'session.timeout.ms'),
   limitsOf('consumer', 'heartbeat.interval.ms'),
@@ -99,8 +99,8 @@ const CORDONED = 'cordoned.log.dirs'
 const ALL_DIRS = '*'
 
 /**
- * Describes what is wrong with a value of `cordoned.log.dirs` (KIP-1066). In a message, the text follows the key's
- * name. `logDirs` are the broker's log dirs, if they are known.
+ * Describes what is wrong with a value of `cordoned.log.dirs` (KIP-1066). The caller puts the key's name in front of
+ * the returned text. `logDirs` lists the broker's log dirs, if they are known.
  */
 export function cordonedDirsProblem(cordoned: readonly string[], logDirs?: readonly string[]): string | undefined {
   if (cordoned.includes(ALL_DIRS)) {

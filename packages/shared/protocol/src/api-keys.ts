@@ -5,7 +5,7 @@ export type ApiName = (typeof API_TABLE)[number]['name']
 export interface ApiKeyInfo {
   readonly key: number
   readonly name: ApiName
-  /** The schema's versions, excluding unstable ones. A broker may support fewer. */
+  /** The stable versions that the schema defines. A broker may support only some of them. */
   readonly versions: { readonly min: number; readonly max: number }
   /** The first version with compact types and tagged fields, or Infinity if there is none. */
   readonly flexibleFrom: number

@@ -8,7 +8,7 @@ import type { Writer } from './wire/writer.ts'
 export interface Api<Request, RequestInput, Response, ResponseInput> {
   readonly key: number
   readonly name: string
-  /** The schema's versions. A broker may support fewer. */
+  /** The versions that the schema defines. A broker may support only some of them. */
   readonly versions: { readonly min: number; readonly max: number }
   /** The first version with compact types and tagged fields (KIP-482), or Infinity if there is none. */
   readonly flexibleFrom: number

@@ -3,7 +3,7 @@ import { crc32c as nativeCrc32c } from '@node-rs/crc32'
 /** The polynomial in reflected bit order, so the highest bit represents x^0. */
 const POLYNOMIAL = 0x82f6_3b78
 
-/** Below this size, JavaScript is faster than a native call. This applies to a header or a single small record. */
+/** Below this size, JavaScript is faster than a native call. Headers and small records are typically below it. */
 const NATIVE_BYTES_MIN = 192
 
 /**
@@ -32,13 +32,13 @@ const REMAINDERS = Int32Array.from({ length: 256 }, (_, byte) => multiply(ONE >>
 const POWERS = [X]
 while (POWERS.length < 31) POWERS.push(multiply(POWERS.at(-1)!, POWERS.at(-1)!))
 
-/** For a part smaller than this, rescanning its bytes is faster than combining its checksum. */
+/** Below this size, it is faster to rescan a part than to combine its checksum with the others. */
 export const COMBINED_BYTES_MIN = 4096
 
 /**
  * Combines the checksums `first` and `second` of two consecutive parts without reading the bytes again. `secondBytes`
- * is the length of the second part. As in zlib's crc32_combine, the first checksum is multiplied by x for each bit that
- * follows.
+ * is the length of the second part. As in zlib's crc32_combine, the first checksum is multiplied by x once for each bit
+ * of the second part.
  */
 export function combineCrc32c(first: number, second: number, secondBytes: number): number {
   let shift = ONE

@@ -3,13 +3,13 @@ import { FRAME_SIZE_BYTES } from './frames.ts'
 /** The shortest response is just a correlation id. */
 const FRAME_BYTES_MIN = 4
 /**
- * This limit is larger than any response that our clients expect. If the server is not a Kafka broker, its first bytes
- * decode to a size above the limit.
+ * This limit is larger than any response that our clients expect. If the server is not a Kafka broker, the first bytes
+ * of its response decode to a size that exceeds the limit.
  */
 const FRAME_BYTES_MAX = 256 << 20
 
 /**
- * Splits the bytes received by a client into frames, without their size prefixes. Servers do not use this class. They
+ * Splits the bytes that a client receives into frames and strips the size prefixes. Servers do not use this class. They
  * read one request at a time, so that they never accept more data than they have memory for.
  */
 export class FrameSplitter {

@@ -2,8 +2,9 @@ import { Reader } from './wire/reader.ts'
 import { Writer } from './wire/writer.ts'
 
 /**
- * Encodes a standalone message for a record or for a request's bytes field. The message starts with an int16, which is
- * normally its version. In keys of __consumer_offsets and __transaction_state, the int16 is the record type.
+ * Encodes a standalone message that is stored in a record or in a bytes field of a request. The message starts with an
+ * int16, which is normally its version. In keys of __consumer_offsets and __transaction_state, the int16 is the record
+ * type.
  */
 export function encodeVersioned<Input>(
   encode: (writer: Writer, message: Input, version: number) => void,

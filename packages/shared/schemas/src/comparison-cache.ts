@@ -1,6 +1,8 @@
 import type { Finding } from './language.ts'
 
-/** The maximum number of findings. More findings would not help, and each pair of types stores its own list. */
+/**
+ * The maximum number of findings. Longer lists are not useful and cost memory, because each pair of types has its own.
+ */
 export const FINDINGS_MAX = 20
 
 /** Compares each pair of types once. To end recursion, a pair is assumed compatible while it is being compared. */
@@ -19,7 +21,8 @@ export class ComparisonCache {
     this.#findings.set(key, [])
     const findings = [...new Set(compare())].slice(0, FINDINGS_MAX)
     if (findings.length > 0) {
-      // A pair that passed in the meantime may have relied on the assumption that this pair is compatible.
+      // Pairs that were found compatible in the meantime may have relied on the assumption that this pair is
+      // compatible.
       for (const assumed of this.#assumed.splice(start)) this.#findings.delete(assumed)
       this.#findings.set(key, findings)
     }

@@ -1,4 +1,5 @@
-// These functions compile clients' schemas and run their regular expressions. Call them only in a `BoundedWorker`.
+// These functions compile client-supplied schemas and run the regular expressions in them. Call these functions only in
+// a `BoundedWorker`.
 export { checkCompatibility } from './compatibility.ts'
 export { inlineSchemaService } from './inline-service.ts'
 export { formatSchema, inspectSchema } from './inspect.ts'

@@ -15,7 +15,7 @@ export function shortestFloat(value: number): number {
   return value
 }
 
-/** JSON has no NaN or infinities, so they become strings. Some parsers read `-0` as 0 but preserve `-0.0`. */
+/** NaN and the infinities are printed as strings. Some JSON parsers read `-0` as 0 but preserve `-0.0`. */
 export function printFloat(kind: FloatKind, value: number): string {
   if (Object.is(value, -0)) return '-0.0'
   return Number.isFinite(value) ? String(kind === 'float' ? shortestFloat(value) : value) : `"${value}"`

@@ -36,7 +36,7 @@ const textOf = (members: Members, keys: readonly string[]): string => keys.map((
 const textOfRule = (rule: Members): string =>
   textOf({ kind: 'TRANSFORM', mode: 'WRITEREAD', ...rule }, RULE_KEYS) + (rule['disabled'] === true ? MARK : '')
 
-/** Concatenates all strings in a value, with sets and maps sorted. The deepest nesting in metadata is a map of sets. */
+/** Concatenates all strings in a value, sorting sets and maps. Metadata is never nested deeper than a map of sets. */
 function joined(value: unknown, depth = 0): string {
   if (typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean') return String(value)
   if (!isMembers(value) || depth === 2) return ''

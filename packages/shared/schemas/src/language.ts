@@ -1,7 +1,7 @@
 import type { Budget } from './refusal.ts'
 import type { CompatibilityPolicy, DecodeOptions, EncodeOptions, Payload, SchemaFormat, SchemaSource } from './types.ts'
 
-/** The output is limited, because a few bytes of payload can expand to any amount of JSON. */
+/** The output size is limited, because a few bytes of payload can expand to an arbitrary amount of JSON. */
 export const JSON_LENGTH_MAX = 16 << 20
 export const TOO_MUCH_JSON = 'The data is larger than 16 MiB as JSON.'
 

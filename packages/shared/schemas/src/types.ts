@@ -32,7 +32,7 @@ export interface ResolvedReference {
 }
 
 export interface SchemaFault {
-  /** `schema`: invalid schema. `payload`: the data does not match. `limit`: a limit was hit. `busy`: retry later. */
+  /** The cause: an invalid `schema`, a mismatched `payload`, an exceeded `limit`, or a `busy` worker (retry later). */
   readonly kind: 'schema' | 'payload' | 'limit' | 'busy'
   readonly message: string
 }
@@ -41,7 +41,7 @@ export type Outcome<Value> = Result<Value, SchemaFault>
 
 export interface InspectOptions {
   readonly normalize?: boolean
-  /** True if a registry has already accepted the schema. It is then rejected only if it cannot be parsed. */
+  /** True if a registry has already accepted the schema. Such a schema is rejected only if it cannot be parsed. */
   readonly stored?: boolean
 }
 
@@ -74,7 +74,7 @@ export interface Verdict {
   readonly warnings: readonly string[]
 }
 
-/** `text`: Protobuf as text. `serialized`: Protobuf in base64. `resolved`: Avro with its references inlined. */
+/** The formats are Protobuf source (`text`), base64 Protobuf (`serialized`) and inlined Avro (`resolved`). */
 export type SchemaFormat = 'text' | 'serialized' | 'resolved'
 
 export interface Payload {
@@ -99,18 +99,20 @@ export interface DecodedPayload {
   readonly text: string
   /** Protobuf only: the full name of the message, or undefined for the first message in the schema. */
   readonly message: string | undefined
-  /** Whether encoding the text reproduces the original bytes. Reordered map entries can prevent that, for example. */
+  /** Whether encoding the text reproduces the original bytes. This can be false if map entries were reordered. */
   readonly isReversible: boolean
 }
 
 export interface EncodeOptions {
   /** Protobuf only: the message name. Defaults to the first message. */
   readonly message?: string | undefined
-  /** True if the API uses Avro's JSON encoding. There, a string of one or two digits holds a decimal's raw bytes. */
+  /**
+   * True if the API uses Avro's JSON encoding, in which a string of one or two digits represents a decimal's raw bytes.
+   */
   readonly isStandardJson?: boolean | undefined
 }
 
-/** Processes client-supplied schemas off the event loop. */
+/** Processes client-supplied schemas without blocking the event loop. */
 export interface SchemaService {
   inspect(source: SchemaSource, options?: InspectOptions): Promise<Outcome<SchemaFacts>>
   check(question: CompatibilityQuestion): Promise<Outcome<Verdict>>

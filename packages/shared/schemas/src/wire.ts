@@ -7,7 +7,7 @@ const GUID_MAGIC = 1
 const GUID_END = 17
 /** The maximum number of message indexes. Real messages are never nested this deeply. */
 const INDEXES_MAX = 100
-/** A four-byte varint can hold the number of messages in any schema. */
+/** A four-byte varint is large enough for the message count of any schema. */
 const VARINT_BYTES_MAX = 4
 
 /** A record can identify its schema in these headers instead of in a payload prefix. */
@@ -16,8 +16,8 @@ export const schemaHeaders = { key: '__key_schema_id', value: '__value_schema_id
 export type SchemaTag = { readonly id: number } | { readonly guid: string }
 
 /**
- * Returns the schema that a key or value refers to. `header` is the value of the matching header in `schemaHeaders`. It
- * takes precedence over a prefix. Unrelated data can look like a prefix by chance.
+ * Returns the schema that a key or value refers to. `header` is the value of the matching header in `schemaHeaders`.
+ * The header takes precedence over a prefix. Unrelated data can look like a prefix by chance.
  */
 export function readSchemaTag(data: Uint8Array, header?: Uint8Array | null): SchemaTag | undefined {
   const bytes = header ?? data

@@ -2,7 +2,7 @@ import { err, ok, type Result } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import { type OffsetRange, sizeOf } from './record-range.ts'
 
-/** The acknowledge types of KIP-932. KIP-1222 added renew. */
+/** The acknowledgement types from KIP-932, plus `renew` from KIP-1222. */
 export const AcknowledgeType = { gap: 0, accept: 1, release: 2, reject: 3, renew: 4 } as const
 
 /** Mirrors the request format: either one type for all offsets, or one type per offset. */

@@ -7,7 +7,7 @@ import type { Now } from './now.ts'
 import type { ShareState } from './share-state.ts'
 
 export interface Delivered {
-  /** Sequences of complete, consecutive batches. Each has some acquired records. The client skips the other records. */
+  /** Runs of complete, consecutive batches that contain acquired records. The client skips any unacquired records. */
   readonly batches: Buffer[]
   readonly acquired: AcquiredRange[]
   bytes: number
@@ -78,7 +78,7 @@ export function admitRead(
   }
 }
 
-/** Yields the batches to deliver. Skips offsets that have no record to deliver to the group. */
+/** Yields the batches to deliver. Skips offsets at which there is nothing to deliver to the group. */
 function* batchesForMembers(state: ShareState, read: Read): Generator<BatchHeader> {
   let nextOffset = read.fetchOffset
   for (const batch of batchesOf(read.records)) {

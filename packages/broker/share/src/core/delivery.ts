@@ -18,7 +18,9 @@ export class Delivery {
   readonly holder: Holder
   #limits: DeliveryLimits
   #records = 0
-  /** The delivery count of records that have failed so often that they are delivered in small groups, if any. */
+  /**
+   * Set if the acquired records have failed so often that only a few are delivered at once. Holds their delivery count.
+   */
   #suspectCount: number | undefined
 
   constructor(holder: Holder, limits: DeliveryLimits) {

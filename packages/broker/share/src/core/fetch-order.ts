@@ -2,8 +2,8 @@
 const REVERSED_EVERY = 10
 
 /**
- * Returns the order in which a fetch visits the session's partitions. `turn` is the number of the fetch. For fairness,
- * each fetch starts with a different partition. Topics listed in `priority` come first, in the listed order.
+ * Returns the order in which a fetch visits the session's partitions. `turn` is the fetch's sequence number. For
+ * fairness, each fetch starts with a different partition. Topics listed in `priority` come first, in the listed order.
  */
 export function fetchOrder<Partition extends { readonly topic: string }>(
   partitions: readonly Partition[],

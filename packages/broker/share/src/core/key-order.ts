@@ -24,7 +24,7 @@ export class KeyOrder {
     this.#newest.set(key, range)
   }
 
-  /** Removes a record and returns the next one to deliver for the same key. This is fast for the oldest records. */
+  /** Removes a record and returns the next deliverable record with the same key. Removing an old record is fast. */
   remove(range: RecordRange): RecordRange | undefined {
     const { key } = range
     if (key === undefined) return undefined

@@ -37,7 +37,7 @@ export class ReadPosition {
     return next.firstOffset <= this.#offset ? next.lastOffset : next.firstOffset - 1
   }
 
-  /** Advances to `offset` and then skips any records that need no delivery. The position never moves backwards. */
+  /** Advances to `offset`, then skips any records that will not be delivered. The position never moves backward. */
   advance(offset: number): void {
     this.#offset = Math.max(this.#offset, offset)
     for (let next = this.#saved.at(-1); next !== undefined; next = this.#saved.at(-1)) {

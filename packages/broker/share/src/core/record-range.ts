@@ -35,7 +35,7 @@ export interface OffsetRange {
 
 export const sizeOf = ({ firstOffset, lastOffset }: OffsetRange): number => lastOffset - firstOffset + 1
 
-/** Adjacent records with identical state. A partition can have 100,000 ranges, so keep this class small. */
+/** Adjacent records with identical state. A partition can have 100,000 ranges, so instances must stay small. */
 export class RecordRange implements OffsetRange {
   firstOffset: number
   lastOffset: number
@@ -45,9 +45,9 @@ export class RecordRange implements OffsetRange {
   lock: Lock | undefined = undefined
   /** The value of the `expires-at` header. */
   expiresWallMs: number | undefined = undefined
-  /** For a scheduled record, the time from which its age is measured for retention. */
+  /** For a scheduled record, the timestamp that retention uses to determine the record's age. */
   writtenWallMs: number | undefined = undefined
-  /** The hash of the record's key. Set only on single-record ranges, while the record is in that key's queue. */
+  /** The hash of the record's key. It is set only while a single-record range is queued under that key. */
   key: number | undefined = undefined
   nextOfKey: RecordRange | undefined = undefined
 

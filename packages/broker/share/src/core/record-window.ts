@@ -5,8 +5,9 @@ import { RangeList } from './range-list.ts'
 import { type OffsetRange, type RangeState, RecordRange, sizeOf } from './record-range.ts'
 
 /**
- * Tracks a share partition's in-flight records and what each one is waiting for. A record is in flight from when the
- * leader reads it until it is complete. Completed records take no space, so a slow record does not block later ones.
+ * Tracks a share partition's in-flight records and what each one is waiting for. A record is in flight from the time
+ * the leader reads it until it is completed. Completed records take no space, so a slow record does not block later
+ * ones.
  */
 export class RecordWindow {
   readonly open = new RangeList()
@@ -70,14 +71,16 @@ export class RecordWindow {
     }
   }
 
-  /** Splits off the part of a range that lies within `bounds`. The range must not be delayed or waiting to be saved. */
+  /** Splits off the part of a range that lies within `bounds`. Do not pass a delayed or unsaved range. */
   carve(range: RecordRange, bounds: OffsetRange): RecordRange {
     const part = range.firstOffset < bounds.firstOffset ? this.#split(range, bounds.firstOffset) : range
     if (part.lastOffset > bounds.lastOffset) this.#split(part, bounds.lastOffset + 1)
     return part
   }
 
-  /** Drops all records below `offset`, except future dead letters. Returns the number of dropped records. */
+  /**
+   * Drops all records below `offset`, except those that must be dead-lettered. Returns the number of dropped records.
+   */
   dropBelow(offset: number, isDead: (range: RecordRange) => boolean): number {
     const before = this.openRecords
     const waitedForTime = this.counts.scheduled + this.counts.backoff

@@ -1,6 +1,6 @@
 import type { RecordRange } from './record-range.ts'
 
-/** A record is abandoned this many ms before it could be deleted. The margin is at most half the retention time. */
+/** How long before its earliest possible deletion a record is abandoned. Capped at half the retention time. */
 const MARGIN_MS = 3_600_000
 
 /**
@@ -23,7 +23,7 @@ export class RetentionWatch {
     const deletedWallMs = writtenWallMs! + this.#retentionMs
     if (dueWallMs <= deletedWallMs) return false
     const marginMs = Math.min(MARGIN_MS, this.#retentionMs / 2)
-    // Each check scans all scheduled records, so also abandon the records that would soon need another check.
+    // Each check scans all scheduled records, so abandon a record early if it would soon trigger another check.
     if (deletedWallMs - 1.5 * marginMs <= nowWallMs) return true
     this.nextWallMs = Math.min(this.nextWallMs, deletedWallMs - marginMs)
     return false

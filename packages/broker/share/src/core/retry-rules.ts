@@ -2,7 +2,7 @@ import type { ShareGroupConfig } from '@gregor/config'
 import { type RecordRange, sizeOf } from './record-range.ts'
 
 const JITTER = 0.2
-/** The fractional parts of this number's multiples are evenly distributed between 0 and 1. */
+/** The multiples of this number have fractional parts that are evenly distributed between 0 and 1. */
 const GOLDEN_RATIO = 0.618_033_988_749_895
 
 /** The jitter depends on the offset, so that records that failed together are retried at different times. */
@@ -18,8 +18,8 @@ export function backoffMs({ firstOffset, deliveryCount }: RecordRange, config: S
 
 /**
  * Returns the maximum number of records to deliver together with this range. A record that crashes its consumer must
- * not use up the attempts of other records in the same delivery. After half the delivery limit is reached, each attempt
- * therefore has half as many records as the previous one. The last attempt has a single record.
+ * not use up the attempts of other records in the same delivery. Once a record has used half of its attempts, each
+ * further attempt delivers half as many records as the previous one. The last attempt delivers a single record.
  */
 export function recordsPerAttempt(range: RecordRange, deliveryLimit: number): number {
   if (range.deliveryCount < Math.max(2, Math.ceil(deliveryLimit / 2))) return Infinity

@@ -34,15 +34,15 @@ export interface Save {
 /** The maximum number of due ranges per step. Otherwise 100,000 ranges that are due at once would stall the broker. */
 const DUE_RANGES_MAX = 2000
 
-/** The placeholder owner of locks that a previous leader may have granted. The real owners are not persisted. */
+/** The placeholder owner of locks that a previous leader may have granted. Lock owners are not persisted. */
 const UNKNOWN_HOLDER: Holder = { memberId: '', clientId: 'a worker of the previous leader', host: 'unknown' }
 
 /**
  * The state of one partition's records in one share group (KIP-932).
  *
- * Only changes that end a lock are saved, and they are never undone. The next step (a retry, the next record with the
- * same key, or the dead letter) waits until the change is saved. As a result, a new leader misses at most one delivery
- * of each record.
+ * A change is saved only if it ends a lock. Such changes are never undone. The next step (a retry, the next record with
+ * the same key, or the dead letter) waits until the change is saved. As a result, a new leader is unaware of at most
+ * one delivery of each record.
  *
  * If the group orders by key, the start of a delivery is saved too. A new leader then keeps the record locked for one
  * more lock duration. Otherwise the key's next record could be delivered while a worker is still processing the
@@ -111,7 +111,10 @@ export class ShareState {
     return deleted
   }
 
-  /** Deleted records get an empty dead letter if they were scheduled. The others (maybe millions) are just counted. */
+  /**
+   * A deleted record gets an empty dead letter if it was scheduled. Other deleted records are only counted, because
+   * there may be millions of them.
+   */
   #dropBelow(logStartOffset: number): number {
     const { window, position } = this
     this.#logStartOffset = logStartOffset
@@ -168,14 +171,14 @@ export class ShareState {
     return { holder, sinceWallMs: now.wallMs, endMs: this.#endOfLock(now), records: 0 }
   }
 
-  /** Whether an unread record at or after `offset` may still be locked from a previous leader's term. */
+  /** Whether an unread record at or after `offset` may still have a lock that a previous leader granted. */
   mayInheritLocks(now: Now, offset = this.position.offset): boolean {
     const { endMs, lastOffset } = this.#inherited
     const isUnread = offset >= this.position.offset && offset <= lastOffset
     return isUnread && now.monotonicMs < endMs && ordersByKey(this.rules)
   }
 
-  /** Locks a newly read record if a member may still hold a previous leader's lock. Returns true if it does so. */
+  /** Locks a newly read record if a member may still hold a lock from a previous leader. Returns whether it did. */
   inheritLock(range: RecordRange, now: Now): boolean {
     const { endMs } = this.#inherited
     const isNext = range.key !== undefined && this.window.keys.oldest(range.key) === range
@@ -244,11 +247,11 @@ export class ShareState {
     return undefined
   }
 
-  /** Called when the member's session ends. The records get no backoff, because they have not necessarily failed. */
+  /** Called when the member's session ends. No backoff is applied, because the records have not necessarily failed. */
   releaseAll(memberId: string): void {
     for (const range of this.window.acquired.toArray()) {
       const { holder } = range.lock!
-      // An HTTP worker may still be processing the record even though the broker that served it has stopped.
+      // An HTTP worker may still be processing the record, even though the broker that delivered it has stopped.
       const mayStillBeProcessed = range.key !== undefined && holder.clientId.startsWith(HTTP_MEMBER_CLIENT_PREFIX)
       if (holder.memberId === memberId && !mayStillBeProcessed) this.#release(range, 'offer')
     }
@@ -325,7 +328,7 @@ export class ShareState {
     return dead
   }
 
-  /** Called once the dead-letter topic has accepted these records, or has rejected them permanently. */
+  /** Called once these records have been written to the dead-letter topic or the write has failed permanently. */
   archive(offsets: OffsetRange): void {
     for (const range of this.window.archiving.between(offsets.firstOffset, offsets.lastOffset)) {
       const cause = this.#causeOf(range)

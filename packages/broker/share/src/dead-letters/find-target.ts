@@ -7,8 +7,8 @@ import type { SharePorts } from '../ports.ts'
 export interface Obstacle {
   readonly problem: string
   /**
-   * If true, dead letters wait until the problem clears. If false, an operator must fix the problem. Meanwhile, dead
-   * letters are dropped so that the group does not stall (KIP-1191).
+   * If true, dead-letter writes wait until the problem clears. If false, an operator must fix the problem. Until then,
+   * dead letters are dropped so that the group does not stall (KIP-1191).
    */
   readonly isTransient: boolean
 }
@@ -20,7 +20,9 @@ export const obstacleOf = (what: string, { errorCode, errorMessage }: Refusal): 
   isTransient: errorInfo(errorCode).retriable
 })
 
-/** Returns the dead-letter topic if share groups may write to it. Creates it if the broker's settings permit. */
+/**
+ * Returns the dead-letter topic if share groups may write to it. Creates the topic if the broker's settings allow that.
+ */
 export async function findTarget(
   { metadata, settings, deadLetterTopics }: Pick<SharePorts, 'metadata' | 'settings' | 'deadLetterTopics'>,
   name: string

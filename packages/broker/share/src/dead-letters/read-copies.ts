@@ -7,7 +7,7 @@ import type { SharePorts } from '../ports.ts'
 import { readLog } from '../read-log.ts'
 import type { Obstacle } from './find-target.ts'
 
-/** The size limit for one read. It applies before and after decompression. A single batch may exceed it. */
+/** The size limit for one read, both before and after decompression. A single batch may exceed the limit. */
 const BYTES_MAX = 256 * 1024
 const HEADERS_MAX = 10_000
 
@@ -17,7 +17,7 @@ export interface Copies {
   readonly lastOffset: number
 }
 
-/** Reads the first records of the given ranges, which must be sorted. */
+/** Reads the first records in the given ranges. The ranges must be sorted. */
 export async function readCopies(
   replicas: SharePorts['replicas'],
   key: SharePartitionKey,

@@ -75,7 +75,7 @@ export class QueueMeters implements ShareObserver {
     this.#givenUp[cause].inc(records)
   }
 
-  /** Counts dead letters that were written or dropped. Each problem is logged only once, not once per partition. */
+  /** Counts dead letters that were written or dropped. Logs each problem once rather than once per partition. */
   deadLetters(records: number, problem: string | undefined, logger: Logger): void {
     this.#deadLetters[problem === undefined ? 'written' : 'dropped'].inc(records)
     if (problem !== undefined && problem !== this.#logged) logger.warn(this.#labels, problem)

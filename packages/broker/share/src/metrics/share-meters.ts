@@ -4,7 +4,7 @@ import type { ShareSessions } from '../share-sessions.ts'
 import { QueueMeters } from './queue-meters.ts'
 import { shareMetrics } from './share-metrics.ts'
 
-/** A topic has metric series only while this broker serves one of the topic's partitions to the group. */
+/** A group's per-topic metrics exist only while this broker serves a partition of that topic to the group. */
 export class ShareMeters {
   readonly #metrics: Metrics
   readonly #queues = new Map<string, QueueMeters>()

@@ -2,7 +2,7 @@ import { defineMetrics } from '@gregor/base'
 
 const labels = ['group', 'topic'] as const
 
-/** If a metric also exists in Kafka, it follows the usual JMX exporter naming but is summed per topic. */
+/** Metrics that also exist in Kafka use the usual JMX exporter names, but they are summed per topic. */
 export const shareMetrics = defineMetrics({
   acknowledgements: {
     name: 'kafka_server_sharegroupmetrics_recordacknowledgements_total',

@@ -30,7 +30,7 @@ export interface LeaderOptions {
   readonly windowsBytesMax?: number
 }
 
-/** The partition leader's side of one share group. The logs, coordinators and dead-letter topics are in memory. */
+/** Simulates the partition leader for one share group. The logs, coordinators and dead-letter topics are in memory. */
 export class Leader {
   readonly time = new ManualTime()
   readonly cluster = new FakeCluster()

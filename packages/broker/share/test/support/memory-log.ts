@@ -76,7 +76,7 @@ export class MemoryLog {
     this.leads = true
   }
 
-  /** Elects a replica that lacks all batches at or after `offset`. */
+  /** Elects a replica that is missing every batch from `offset` onward. */
   electUnclean(offset: number): void {
     this.batches = this.batches.filter((batch) => baseOffsetOf(batch) < offset)
     this.endOffset = offset

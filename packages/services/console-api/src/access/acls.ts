@@ -22,7 +22,7 @@ export async function describeAccess({ caller, node, session }: HttpRequest): Pr
 export async function checkAccess(request: HttpRequest): Promise<AccessVerdict> {
   const { caller, node } = request
   caller.require(permissions.cluster.describe)
-  // The response can reveal the members of super.users.
+  // The response can reveal which users are listed in super.users.
   caller.require(permissions.cluster.describeConfigs)
   const requested = aclOf(await bodyOf(request, aclInput))
   if (node.authorizer !== undefined) return verdictOf(policyOf(node), requested)

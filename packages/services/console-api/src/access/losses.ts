@@ -12,7 +12,7 @@ const TIMEOUT_MS = 5000
 const acls = s.optional(s.array(aclInput))
 const change = s.object({ add: acls, remove: acls, user: s.optional(s.name()) })
 
-/** Finds the permissions that an ACL or user change would revoke. Each broker checks its own recent callers. */
+/** Finds the permissions that a change to an ACL or a user would revoke. Each broker checks its recent clients. */
 export async function lossesOf(request: HttpRequest): Promise<AccessLossesResponse> {
   request.caller.require(permissions.cluster.alter)
   const own = await lossesHere(request)

@@ -47,7 +47,7 @@ export function verdictOf(policy: Policy, requested: Question): AccessVerdict {
 export interface PolicyChange {
   readonly add: readonly Acl[]
   readonly remove: readonly Acl[]
-  /** A principal that can no longer log in. */
+  /** A principal that will no longer be able to log in after the change. */
   readonly removedUser: string | undefined
 }
 

@@ -12,7 +12,7 @@ export interface AccessResponse {
   readonly hasAuthorizer: boolean
   readonly users: readonly UserRow[]
   readonly acls: readonly AclEntry[]
-  /** Empty if the caller may not read broker configs. */
+  /** Empty if the caller is not allowed to read broker configs. */
   readonly superUsers: readonly string[]
   readonly denied: { readonly change?: string | undefined }
 }
@@ -22,7 +22,7 @@ export interface AccessVerdict {
   /** For example `User:alice has the permission Write on topic orders.` */
   readonly sentence: string
   readonly reason: string
-  /** The client addresses for which the authorization result is the opposite. */
+  /** The client addresses that get the opposite authorization result. */
   readonly exceptFrom: readonly string[]
 }
 
@@ -38,11 +38,11 @@ export interface AccessLossesResponse {
   /** The most recently used permissions that would be lost, newest first. */
   readonly losses: readonly AccessLoss[]
   readonly hasMore: boolean
-  /** The time when the authorizer started to record callers. Null if there is no authorizer. */
+  /** The time when the authorizer started tracking which permissions clients use. Null if there is no authorizer. */
   readonly sinceMs: number | null
-  /** The brokers that did not report their callers. */
+  /** The brokers that did not report which permissions their clients use. */
   readonly missing: readonly number[]
-  /** True if the caller would lose the permission to change ACLs, and so could not undo the change. */
+  /** True if the change would remove the caller's permission to alter ACLs, which the caller needs to undo it. */
   readonly locksOut: boolean
 }
 

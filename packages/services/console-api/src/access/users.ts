@@ -28,7 +28,7 @@ export async function givePassword(request: HttpRequest): Promise<PasswordRespon
   const password = session.newId()
   const credentials = mechanisms.map(({ name, iterations }) => ({ mechanism: name as ScramMechanism, iterations }))
   // Use a separate session, because the request's session closes when the caller's login becomes invalid. Otherwise
-  // users who replace their own password would never receive the new one.
+  // users who reset their own password would never receive the new one.
   const lasting = caller.openSession()
   await setPassword(lasting, { name, password }, credentials).finally(lasting.close)
   return { name, password, mechanisms: credentials.map(({ mechanism }) => mechanism) }

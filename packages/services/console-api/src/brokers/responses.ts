@@ -8,7 +8,7 @@ export interface BrokerDir {
   readonly totalBytes: number | null
   readonly logs: number
   readonly logBytes: number
-  /** True if the directory is so full that writes are rejected. */
+  /** True if the directory is so low on space that writes are rejected. */
   readonly isShort: boolean
   /** True if no new logs are placed in the directory. */
   readonly isCordoned: boolean

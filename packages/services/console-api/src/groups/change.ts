@@ -19,7 +19,7 @@ import {
 } from './moves.ts'
 import { storeOf } from './offset-store.ts'
 
-/** Applies the previewed moves, unless the group has members or its offsets have changed since the preview. */
+/** Applies the previewed offset changes, unless the group has members or its offsets have changed since the preview. */
 export async function moveOffsets(request: HttpRequest, group: string): Promise<HttpResponse> {
   const body = await bodyOf(request, s.object(movesFields), MOVES_BYTES_MAX)
   const requested = movesIn(body)
@@ -59,7 +59,7 @@ export function deleteWithUndo(request: HttpRequest, group: string): Promise<Htt
 
 const groupsInChange: Part<Set<string>> = { open: () => new Set() }
 
-/** Changes run one at a time on the coordinator. If two users apply the same preview, only one of them succeeds. */
+/** The coordinator applies changes one at a time. If two users apply the same preview, only one of them succeeds. */
 async function changeGroup(
   request: HttpRequest,
   group: string,

@@ -56,7 +56,7 @@ export async function shareFacts(
   const topic = config['errors.deadletterqueue.topic.name']
   if (topic === '') return { ...deliveriesIn(reports), deadLetters: null }
   const fault = await ifAllowed(deadLetterFault(session.cluster, group, topic))
-  // A caller who may not describe a topic must not learn whether it exists.
+  // A caller who is not allowed to describe a topic must not learn whether the topic exists.
   const isMissing =
     caller.may(permissions.topic.describe, topic) && node.metadata.image.topicByName(topic) === undefined
   const areCopies = config['errors.deadletterqueue.copy.record.enable']

@@ -42,7 +42,7 @@ export async function listKeptOffsets({ node, caller }: HttpRequest, only: strin
   return rows
 }
 
-/** Returns a saved change. Omits partitions that no longer exist or that the caller may not see. */
+/** Returns a saved offset change. Omits partitions that no longer exist or that the caller is not allowed to see. */
 export async function keptChange(
   { node, caller }: HttpRequest,
   group: string,
@@ -62,7 +62,7 @@ export async function keptChange(
   return { ...kept, moves }
 }
 
-/** Returns undefined for a record that another client wrote to the topic. */
+/** Returns undefined if the record was written to the topic by some other client. */
 function keptIn({ value }: KafkaRecord) {
   try {
     const { act, principal, ...change } = inputOf(keptRecord, JSON.parse(value?.toString() ?? ''))

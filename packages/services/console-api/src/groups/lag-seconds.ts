@@ -3,7 +3,7 @@ import type { FetchedRecords } from '@gregor/client'
 import { type HttpRequest, type Part, permissions } from '@gregor/http'
 import { RecordTimes } from './record-times.ts'
 
-/** Each read fetches a whole batch, possibly from disk. If a call reaches a limit, later calls do the other reads. */
+/** Each read fetches an entire batch, possibly from disk. Reads that exceed these limits are left for later calls. */
 const limits = { readsMax: 200, bytesMax: 8 << 20 }
 
 /** Defines the time from which a record's lag is measured. A node has a separate cache for each `Timing`. */
@@ -16,7 +16,7 @@ export const timingBy = (timeOf: Timing['timeOf']): Timing => ({
 
 const byTimestamp = timingBy(firstTimestamp)
 
-/** Adds the lag in seconds to each group's partitions. Skips topics that the caller may not read. */
+/** Adds the lag in seconds to each group's partitions. Skips topics that the caller is not allowed to read. */
 export function withCachedSeconds(
   { session, node, caller }: Pick<HttpRequest, 'session' | 'node' | 'caller'>,
   groups: readonly (readonly PartitionLag[])[],

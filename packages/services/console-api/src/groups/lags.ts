@@ -15,7 +15,10 @@ import { type Queue, timedShareLags } from './share-lags.ts'
 
 export interface GroupLag extends ListedGroup, LagSummary<GroupPartitionLag> {}
 
-/** Omits groups that the caller may not see. `missing` explains other omissions. `seconds: false` reads no records. */
+/**
+ * Omits groups that the caller is not allowed to see. If groups are omitted for another reason, `missing` says why.
+ * With `seconds: false`, no records are read.
+ */
 export async function groupLags(
   request: Pick<HttpRequest, 'session' | 'node' | 'caller'>,
   { seconds = true } = {}

@@ -12,7 +12,7 @@ export interface Move extends TopicPartition {
   readonly to: number | null
 }
 
-/** The maximum JSON size of the offset changes for one group. It is enough for 100,000 partitions. */
+/** The maximum size of one group's offset changes as JSON. This is enough for 100,000 partitions. */
 export const MOVES_BYTES_MAX = 8 << 20
 
 export const movesFields = {
@@ -42,7 +42,7 @@ export const reversed = (move: Move): Move => ({ ...move, from: move.to, to: mov
 export const destinations = (moves: readonly Move[]): CommittedOffset[] =>
   moves.flatMap(({ topic, partition, to }) => (to === null ? [] : [{ topic, partition, offset: to }]))
 
-/** Throws a 409 error unless each change starts from the group's current offset. */
+/** Throws a 409 error unless the old offset in each change matches the group's current offset. */
 export function requireUnmoved(moves: readonly Move[], committed: readonly CommittedOffset[]): void {
   const offsets = offsetsByPartition(committed)
   for (const move of moves) {

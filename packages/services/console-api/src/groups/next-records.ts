@@ -11,7 +11,7 @@ const EXCERPT_BYTES = 80
 
 type TopicRecord = KafkaRecord & { readonly topic: string }
 
-/** The result is keyed by `partitionText`. Reads at most PARTITIONS_MAX positions. Skips unauthorized reads. */
+/** Reads up to PARTITIONS_MAX positions, skipping unauthorized ones. The result is keyed by `partitionText`. */
 export async function nextRecords(
   request: HttpRequest,
   positions: readonly FetchPosition[]
@@ -58,7 +58,7 @@ async function decoded(
 export function excerpt(bytes: Buffer | null): string | null {
   if (bytes === null) return null
   const isCut = bytes.length > EXCERPT_BYTES
-  // Decode as a stream, so that a truncated character is omitted.
+  // Decode in streaming mode, so that a truncated character at the end is omitted.
   const text = new TextDecoder().decode(bytes.subarray(0, EXCERPT_BYTES), { stream: isCut })
   if (text.includes('\0') || text.includes('\uFFFD')) return `(${bytes.length} bytes)`
   return isCut ? `${text}…` : text

@@ -19,7 +19,7 @@ export interface OffsetStore {
   apply(coordinator: Connection, group: string, moves: readonly Move[]): Promise<void>
 }
 
-/** `wasShare` gives the type of a group that does not exist, such as a deleted group that is being restored. */
+/** If the group does not exist (for example, while it is being restored), `wasShare` determines its type. */
 export const storeOf = (state: GroupState | undefined, wasShare = false): OffsetStore =>
   (state === undefined ? wasShare : state.type === 'share') ? startOffsets : commits
 
@@ -58,7 +58,7 @@ const startOffsets: OffsetStore = {
   }
 }
 
-/** Returns the topics that have no offsets after the reset. Share groups can delete offsets only for whole topics. */
+/** Returns the topics that will have no offsets after the reset. Share group offsets are deleted per topic. */
 export function emptiedTopics(moves: readonly Move[], before: readonly CommittedOffset[]): string[] {
   const removed = new Set(moves.filter(({ to }) => to === null).map(partitionText))
   return [...groupBy([...moves, ...before], ({ topic }) => topic)]

@@ -16,7 +16,10 @@ import { destinations, type Move, moveRow, reversed } from './moves.ts'
 import { nextRecords } from './next-records.ts'
 import { storeOf } from './offset-store.ts'
 
-/** The body has `kept` or `to`. `to` names another field, which is required. `topic` (`orders:0,1`) is optional. */
+/**
+ * The body contains either `kept` or `to`. The value of `to` is the name of another field, which must be present.
+ * `topic` is optional and has the form `orders:0,1`.
+ */
 export async function previewMoves(request: HttpRequest, group: string): Promise<OffsetPreviewResponse> {
   const { session } = request
   request.caller.require(permissions.group.describe, group)

@@ -3,7 +3,9 @@ import { LruMap } from '@gregor/base'
 
 const ENTRIES_MAX = 20_000
 
-/** Caches the timestamps of the oldest unread records. They never change, so an idle group needs only one read. */
+/**
+ * Caches the timestamps of the oldest unread records. Timestamps never change, so an idle group needs only one read.
+ */
 export class RecordTimes implements UnreadTimes {
   readonly #times = new LruMap<{ readonly timeMs: number; readonly endOffset: number | null }>(ENTRIES_MAX)
   readonly #idOf: (topic: string) => string | undefined
@@ -15,7 +17,7 @@ export class RecordTimes implements UnreadTimes {
 
   get(lag: PartitionLag): number | undefined {
     const known = this.#times.get(this.#keyOf(lag))
-    // A cache entry that says "only markers are unread" is valid only until the log grows.
+    // If only transaction markers were unread, the cache entry is valid only until the log grows.
     return known?.timeMs === Infinity && known.endOffset !== lag.endOffset ? undefined : known?.timeMs
   }
 

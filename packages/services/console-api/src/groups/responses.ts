@@ -25,7 +25,7 @@ export interface GroupListResponse {
 }
 
 export interface GroupPartition extends TopicPartition {
-  /** In a share group, the first unfinished offset. */
+  /** For a share group, this is the offset of the first record that has not been fully processed. */
   readonly committed: string | null
   readonly end: string | null
   /** The offset at which an open transaction blocks consumers. Null if no transaction is open. */
@@ -39,7 +39,7 @@ export interface GroupPartition extends TopicPartition {
 
 export interface RecordDescription {
   readonly offset: string
-  /** For example `a worker has it`. */
+  /** The record's status as a short phrase, for example `a worker has it`. */
   readonly status: string
   /** Sentences that say which worker holds the record, which delivery attempt this is, and what happens next. */
   readonly details: readonly string[]
@@ -51,7 +51,7 @@ export interface PartitionDeliveries extends TopicPartition {
   readonly counts: DeliveryCounts
   /** The requested record. By default, the oldest unfinished record. */
   readonly record: RecordDescription
-  /** The reasons why records are not delivered or dead letters are not written. */
+  /** The reasons why records are not being delivered or dead letters are not being written. */
   readonly findings: readonly string[]
 }
 
@@ -62,7 +62,7 @@ export interface DeliveriesResponse {
 }
 
 export interface ShareGroupFacts extends DeliveriesResponse {
-  /** Null if the group drops failed records. */
+  /** Null if the group has no dead-letter topic, in which case failed records are dropped. */
   readonly deadLetters: {
     readonly topic: string
     readonly isMissing: boolean
@@ -92,7 +92,7 @@ export interface GroupResponse extends GroupRow {
   readonly coordinator: number
   readonly partitions: readonly GroupPartition[]
   readonly members: readonly GroupMemberRow[]
-  /** The events are sorted newest first. Null if the coordinator did not return the history. */
+  /** The group's events, newest first. Null if the coordinator did not return the history. */
   readonly history: { readonly sinceMs: number; readonly events: readonly GroupEventRow[] } | null
   readonly share: ShareGroupFacts | null
   readonly denied: { readonly move?: string | undefined; readonly delete?: string | undefined }

@@ -18,7 +18,7 @@ interface ShareLag extends GroupPartitionLag {
   readonly ready: PartitionLag
 }
 
-/** Adds the number of scheduled records and the first deliverable record. Both come from the leaders' reports. */
+/** Adds the count of scheduled records and the first deliverable record, as reported by the partition leaders. */
 export function withReadyLags({ partitions, reports }: Omit<Queue, 'group'>): ShareLag[] {
   const byPartition = new Map(reports.partitions.map((report) => [partitionText(report), report]))
   return partitions.map((atStart) => {
@@ -31,7 +31,7 @@ export function withReadyLags({ partitions, reports }: Omit<Queue, 'group'>): Sh
   })
 }
 
-/** A scheduled record starts waiting for a worker only when it is due. */
+/** For a scheduled record, the wait time is measured from the time when the record becomes due. */
 function dueTime(records: FetchedRecords): number {
   const record = firstRecord(records)
   return record === undefined ? firstTimestamp(records) : Math.max(record.timestamp, deliverAtOf(record) ?? -1)
@@ -39,7 +39,10 @@ function dueTime(records: FetchedRecords): number {
 
 const byDueTime = timingBy(dueTime)
 
-/** Measures only the wait for a worker. Time does not count while a record is scheduled, key-blocked or in backoff. */
+/**
+ * Measures only the time spent waiting for a worker. This excludes any time during which a record is scheduled, in
+ * backoff, or blocked by an earlier record with the same key.
+ */
 export async function timedShareLags(
   request: Pick<HttpRequest, 'session' | 'node' | 'caller'>,
   queues: readonly Queue[]

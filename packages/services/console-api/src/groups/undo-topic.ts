@@ -6,7 +6,7 @@ import { compressionOf, type KafkaRecord } from '@gregor/protocol'
 import { asBroker } from '../as-broker.ts'
 import { MOVES_BYTES_MAX } from './moves.ts'
 
-/** This topic is created on first use. It stores old offsets, so that any broker can undo a change after a restart. */
+/** The topic that stores previous offsets, so that any broker can undo a change after a restart. Created lazily. */
 const place = { topic: '__gregor_undo', partition: 0 }
 const KEPT_MS = 24 * 3_600_000
 const REPLICAS_MAX = 3
@@ -44,7 +44,7 @@ export async function readUndo(node: HttpNode, visit: (record: KafkaRecord) => v
   })
 }
 
-/** Drops compressed batches. Only other clients write them to this topic, and decompressing them could be slow. */
+/** Drops compressed batches, which could be slow to decompress. Gregor itself never writes them to this topic. */
 function uncompressed({ bytes, batches, fromOffset }: FetchedRecords): FetchedRecords {
   const plain = batches.filter(({ attributes }) => compressionOf(attributes) === 0)
   return new FetchedRecords(bytes, plain, fromOffset)

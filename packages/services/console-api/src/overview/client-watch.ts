@@ -11,13 +11,13 @@ import { openTransactions } from '../transactions/open.ts'
 import { CachedValue } from '../vitals/cached-value.ts'
 
 const GROUPS_FRESH_MS = 5000
-/** Results are cached for this long, because every partition must be queried to list the transactions. */
+/** Results are cached for this long, because listing the transactions requires querying every partition. */
 const TRANSACTIONS_FRESH_MS = 15_000
 const WATCHES_MAX = 50
 /** This period is longer than the usual interval between two offset commits. */
 const TREND_MS = 120_000
 
-/** Tracks the lag of delayed groups over time, to tell whether they are falling behind or catching up. */
+/** Tracks the lag of slow groups over time, to determine whether they are falling further behind or catching up. */
 export class LagTrend {
   #samples: { readonly atMs: number; readonly lags: ReadonlyMap<string, number | null> }[] = []
 
@@ -35,10 +35,10 @@ async function readGroups(node: HttpNode, caller: Caller, session: Session, tren
   const { groups, missing } = await groupLags({ node, caller, session })
   const nowMs = node.clock.wallMs()
   const current = groups
-    // A redrive group has no workers. Its only purpose is to track which dead letters were resent.
+    // A redrive group has no workers. It only tracks which dead letters have been resent.
     .filter(({ id, type }) => type !== 'share' || !isRedriveGroup(id))
     .map(({ id, state, lag, lagSeconds, worst, partitions }) => {
-      // Scheduled records are not a backlog.
+      // Scheduled records do not count as lag until they are due.
       const due = lag === null ? null : Math.max(0, lag - scheduledIn(partitions))
       return { id, state, lag: due, lagSeconds, worst }
     })
@@ -70,7 +70,7 @@ function watchOf(node: HttpNode, caller: Caller) {
 
 const watches: Part<LruMap<ReturnType<typeof watchOf>>> = { open: () => new LruMap(WATCHES_MAX) }
 
-/** Caches the groups and transactions that each caller may see, because it takes many requests to read them. */
+/** Caches the groups and transactions that each caller is allowed to see, because reading them takes many requests. */
 export async function clientFacts(node: HttpNode, caller: Caller): Promise<Omit<InternalFacts, 'vitals'>> {
   const byCaller = node.part(watches)
   const key = `${caller.address} ${caller.principal}`

@@ -34,9 +34,9 @@ export async function internalFacts(request: HttpRequest): Promise<InternalFacts
 }
 
 /**
- * Gathers the facts that the caller may see, using the same readers as `gregor doctor`. Brokers and partitions come
- * from this broker's metadata, and every other read has its own timeout. The overview therefore responds even if the
- * rest of the cluster is down.
+ * Gathers the cluster state that the caller is allowed to see, using the same readers as `gregor doctor`. Brokers and
+ * partitions come from this broker's metadata. Every other read has its own timeout, so the overview responds even if
+ * the rest of the cluster is down.
  */
 export async function factsFor(request: HttpRequest, local: LocalNode): Promise<Facts> {
   const { node, caller } = request
@@ -64,7 +64,7 @@ export async function factsFor(request: HttpRequest, local: LocalNode): Promise<
   const partitions = allPartitions(node)
     .filter(maySee)
     .map((each) => ({ ...factsOf(each), onset: local.onsetOf(each) }))
-  // Every user needs to know that the page may be stale, so a missing leader is reported regardless of permissions.
+  // Report a missing leader regardless of permissions, because every user needs to know that the page may be stale.
   const isLeaderLost = !local.knowsController() && (quorum.failure === undefined || quorum.isUnknown === true)
   return {
     ...internal,
@@ -90,7 +90,7 @@ export async function factsFor(request: HttpRequest, local: LocalNode): Promise<
 const map = <From, To>(fact: Fact<From>, change: (value: From) => To): Fact<To> =>
   fact.failure === undefined ? { value: change(fact.value) } : fact
 
-/** Uses the brokers' status summaries, because the full reports on thousands of partitions are too large to poll. */
+/** Uses the brokers' status summaries, because full reports for thousands of partitions are too large to poll. */
 function tierOf(vitals: readonly Vitals[], maySee: (place: { readonly topic: string }) => boolean): Facts['tier'] {
   const troubles = vitals.flatMap(({ tier }) => tier?.troubles ?? [])
   return {

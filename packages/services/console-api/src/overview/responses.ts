@@ -9,12 +9,14 @@ export type TrendName = 'bytesIn' | 'bytesOut' | 'produceP99' | 'lagSeconds'
 export interface OverviewResponse {
   /** The findings that need attention, worst first. */
   readonly problems: readonly ClusterFinding[]
-  /** Contains advice as well as findings that are still pending. */
+  /** Contains advice, as well as findings that are still pending. */
   readonly remarks: readonly ClusterFinding[]
-  /** The checks that passed or were incomplete. `text` is the summary, or explains why the check was incomplete. */
+  /**
+   * The checks that passed or were incomplete. `text` is either a summary or the reason why the check was incomplete.
+   */
   readonly checks: readonly { readonly name: string; readonly state: 'passed' | 'unknown'; readonly text: string }[]
   readonly counts: { readonly brokers: number; readonly topics: number; readonly partitions: number }
-  /** Cluster-wide samples at 10 s intervals. Null if the caller may not describe the cluster. */
+  /** Cluster-wide samples at 10 s intervals. Null if the caller is not allowed to describe the cluster. */
   readonly trends: Readonly<Record<TrendName, readonly (number | null)[]>> | null
 }
 

@@ -6,7 +6,7 @@ import type { LocalNode } from '../vitals/vitals.ts'
 import type { QuorumView } from './responses.ts'
 import { quorumView } from './view.ts'
 
-/** The report is never cached, so that a change of voters is visible immediately. */
+/** The report is never cached, so that voter changes are visible immediately. */
 const leaderReport: Part<CachedValue<QuorumState>> = {
   open: (node) => new CachedValue(node, 0, () => asBroker(node, ({ cluster }) => quorumState(cluster)))
 }

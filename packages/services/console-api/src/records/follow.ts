@@ -11,7 +11,7 @@ import { Tail } from './read/tail.ts'
 import { TopicReader } from './read/topic-reader.ts'
 import { filterOf, readOptionsOf, viewFields } from './view.ts'
 
-/** The delay after each event that contains records. Events have a row limit, so this delay limits the row rate. */
+/** The delay after each event that contains records. Events are limited in size, so this caps the row rate. */
 const PAUSE_MS = 1000
 const IDLE_PAUSE_MS = 300
 const nothing: TailProgress = { rows: [], notes: [], skipped: null }
@@ -21,7 +21,7 @@ export async function follow(request: HttpRequest): Promise<HttpResponse> {
   const topic = topicOf(request, permissions.topic.read)
   const fields = await bodyOf(request, s.object({ ...viewFields, lastEventId: s.optional(longText) }))
   const options = readOptionsOf(fields)
-  // The position can also be in the body, because the offsets of a thousand partitions do not fit in a header.
+  // The position can also be sent in the body, because the offsets of a thousand partitions do not fit in a header.
   const positions = parsePositions(request.headers['last-event-id'] ?? fields.lastEventId ?? '')
   const tail = new Tail(positions, new TopicReader(request, topic, options).sifter(filterOf(fields)))
 

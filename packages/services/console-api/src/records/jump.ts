@@ -17,7 +17,7 @@ export async function jump(request: HttpRequest): Promise<RecordRange> {
   const partitions = chosenPartitions(topicOf(request, permissions.topic.read), fields)
   const { cluster } = request.session
   const { offset = 0, timeMs: time = logPlace.earliest } = fields
-  // Because the reads happen in this order, the two end offsets differ only if a transaction is open.
+  // The order of these reads ensures that the two end offsets differ only if a transaction is open.
   const written = await offsetsAt(cluster, partitions, logPlace.latest)
   const ends = await offsetsAt(cluster, partitions, logPlace.latest, readOptionsOf(fields))
   const starts = await offsetsAt(cluster, partitions, time)

@@ -15,8 +15,9 @@ const input = s.object({
 })
 
 /**
- * Resends records unchanged, except that the timestamp is the current time. Records are sent one at a time in offset
- * order, and the first failure stops the request. Records with the same key are therefore never reordered.
+ * Resends records unchanged, except that the timestamp is set to the current time. Records are sent one at a time in
+ * offset order, and the first failure stops the request. This ensures that records with the same key are never
+ * reordered.
  */
 export async function resendRecords(request: HttpRequest): Promise<ResentRecords> {
   const source = topicOf(request, permissions.topic.read)

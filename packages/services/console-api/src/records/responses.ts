@@ -25,7 +25,7 @@ export interface RecordRow extends RecordPlace {
 }
 
 export interface OpenedRecord extends RecordRow {
-  /** The list is truncated if the record has very many headers. */
+  /** The list is truncated if the record has too many headers. */
   readonly headers: readonly { readonly key: string; readonly value: Datum }[]
   /** Null if the record is too large to edit in the form. */
   readonly draft: RecordDraft | null
@@ -42,7 +42,9 @@ export interface DatumDraft {
   readonly schemaId?: number | undefined
   /** The Protobuf message type. Defaults to the first one in the schema. */
   readonly message?: string | undefined
-  /** The base64 payload that `text` was decoded from. If it still decodes to `text`, it is written unchanged. */
+  /**
+   * The base64 payload that `text` was decoded from. If the payload still decodes to `text`, it is written unchanged.
+   */
   readonly original?: string | undefined
 }
 

@@ -10,7 +10,7 @@ import { TopicReader } from './read/topic-reader.ts'
 import { filterOf, readOptionsOf, viewFields } from './view.ts'
 
 const REPORT_EVERY_MS = 200
-/** A scan needs a slot only after reading this many bytes. Browsing thus never waits for other users' searches. */
+/** A scan needs a slot only after it has read this many bytes, so browsing never waits for other users' searches. */
 const SLOTLESS_BYTES = 8 << 20
 
 const input = s.object({

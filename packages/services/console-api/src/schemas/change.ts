@@ -21,7 +21,7 @@ export async function changeLevel(request: HttpRequest): Promise<void> {
     await registry.ask('PUT', address, { compatibility: level })
     return
   }
-  // The API can only delete a config as a whole, so the other settings are written back afterwards.
+  // The API can only delete the entire config, so the other settings are written back afterward.
   const { compatibilityLevel: _, ...others } = await registry.ask<Record<string, unknown>>('GET', address)
   await registry.ask('DELETE', address)
   if (Object.keys(others).length > 0) await registry.ask('PUT', address, others)

@@ -1,11 +1,11 @@
 import { isJsonArray, isJsonObject, type Json, parseJson, printJson } from '@gregor/schemas'
 
 const LINE_LENGTH_MAX = 80
-/** A longer schema is shown as stored, because indenting it would block the broker. */
+/** A schema above this length is shown exactly as stored, because indenting it would block the broker. */
 const LENGTH_MAX = 128 << 10
 const DEPTH_MAX = 64
 
-/** Formats JSON with one line per record field. Schemas are usually written that way, which also keeps diffs short. */
+/** Formats a schema as JSON with one line per record field. This is the usual style, and it keeps diffs short. */
 export function indented(text: string): string {
   const parsed = text.length > LENGTH_MAX ? undefined : parseJson(text, DEPTH_MAX)
   return parsed?.ok === true ? layOut(parsed.value, '', true) : text

@@ -5,7 +5,7 @@ const headers = { 'content-type': 'application/json', 'confluent-accept-unknown-
 
 /** A template tag that escapes names: url`/subjects/${subject}`. */
 export function url(texts: TemplateStringsArray, ...names: readonly (string | number)[]): string {
-  // Lone surrogates cannot be escaped, so replace them by converting the string to bytes and back.
+  // Lone surrogates cannot be URL-encoded. A round trip through bytes replaces them.
   return String.raw(texts, ...names.map((name) => encodeURIComponent(Buffer.from(String(name)).toString())))
 }
 

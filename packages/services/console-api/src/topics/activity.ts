@@ -9,7 +9,7 @@ export interface Activity {
 /** A shorter interval gives a noisy rate, and a longer interval gives a stale one. */
 const rateMs = { min: 900, max: 60_000 }
 
-/** Derives the rate from the previous end offset, so rates cost nothing while the console is not in use. */
+/** Derives the rate from the previous end offset. This way, there is no overhead while nobody is using the console. */
 export function nextActivity(before: Activity | undefined, end: number, atMs: number): Activity {
   if (before === undefined || end < before.end)
     return { end, atMs, recordsPerSecond: undefined, lastWriteMs: undefined }

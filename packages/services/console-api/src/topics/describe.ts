@@ -24,7 +24,7 @@ export function listTopics(request: HttpRequest): TopicList {
   return { topics, isFiltered: request.node.authorizer !== undefined, denied: { create } }
 }
 
-/** The caller may open the form if there is at least one topic name that it is allowed to create. */
+/** The caller may open the form if it is allowed to create at least one topic. */
 function mayCreateAny({ node, caller }: HttpRequest): boolean {
   if (caller.may(permissions.cluster.create) || caller.may(permissions.topic.create, '*')) return true
   return [...node.metadata.image.acls.values()].some(

@@ -18,7 +18,7 @@ export function sizesOf(
   return logSizes(session.cluster, requested)
 }
 
-/** Returns each log's start and end offsets. Also returns the log size on leaders and on out-of-sync replicas. */
+/** Returns each log's start and end offsets. For leaders and out-of-sync replicas, the log size is returned too. */
 export async function extentsOf(request: HttpRequest, partitions: readonly PartitionImage[]) {
   const [starts, ends, sizes] = await Promise.all([
     offsetsAt(request.session.cluster, partitions, logPlace.earliest),

@@ -41,7 +41,7 @@ export interface TopicTier {
 
 export interface TopicSummary extends TopicRow {
   readonly isTiered: boolean
-  /** Null if the caller may not read the topic's configs. */
+  /** Null if the caller is not allowed to read the topic's configs. */
   readonly keeps: { readonly policy: readonly string[]; readonly ms: number; readonly bytes: number } | null
   /** How long after deletion the topic can still be restored from the bucket. 0 if it cannot be restored. */
   readonly undeleteMs: number

@@ -20,7 +20,7 @@ export async function describeTier(request: HttpRequest): Promise<TopicTier> {
   }
 }
 
-/** Estimates each partition's size as `retention.bytes` defines it: bytes in the bucket plus bytes not yet uploaded. */
+/** Estimates each partition's size as `retention.bytes` counts it: uploaded bytes plus bytes not yet uploaded. */
 export async function tieredSizes(
   request: HttpRequest,
   topic: string

@@ -8,8 +8,9 @@ import { asBroker } from '../as-broker.ts'
 import { bodyOf, long } from '../input.ts'
 
 /**
- * Writes an abort marker for an orphaned transaction that starts at `offset` in a partition (KIP-664). This is not an
- * admin operation, because the broker needs its own permissions to prove that no coordinator has the transaction.
+ * Writes an abort marker for an orphaned transaction that starts at `offset` in a partition (KIP-664). This is not
+ * implemented as an admin operation, because only the broker's own permissions are sufficient to verify that no
+ * coordinator owns the transaction.
  */
 export async function abortOrphan(request: HttpRequest): Promise<void> {
   const { caller, node } = request

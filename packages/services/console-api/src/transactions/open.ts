@@ -3,7 +3,7 @@ import { type HttpRequest, permissions } from '@gregor/http'
 import { asBroker } from '../as-broker.ts'
 import { allPartitions } from '../topics/topic-of.ts'
 
-/** Returns the open transactions that the caller may see, oldest first. `missing` says why some may be absent. */
+/** Returns the open transactions that are visible to the caller, oldest first. `missing` explains any gaps. */
 export async function openTransactions({ node, caller }: Pick<HttpRequest, 'node' | 'caller'>) {
   // Most clusters never use transactions, and the overview page calls this function often.
   if (node.metadata.image.topicByName('__transaction_state') === undefined) return { transactions: [], missing: [] }

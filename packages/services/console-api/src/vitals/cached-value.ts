@@ -4,10 +4,10 @@ import type { HttpNode } from '@gregor/http'
 
 /** How long a page waits for a value before it continues without one. */
 const WAIT_MS = 2500
-/** How long the previous value is still served if a refresh is slow. */
+/** How long the previous value can still be served if a refresh is slow. */
 const STALE_MS = 15_000
 
-/** A cached value that all viewers share. Extra tabs add no load, and an unresponsive broker cannot block the page. */
+/** A cached value that all viewers share. Extra browser tabs add no load, and a hung broker cannot block the page. */
 export class CachedValue<Value> {
   readonly #node: Pick<HttpNode, 'clock' | 'scheduler'>
   readonly #freshMs: number

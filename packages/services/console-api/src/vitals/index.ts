@@ -8,7 +8,7 @@ const FRESH_MS = 2000
 const TIMEOUT_MS = 5000
 
 export interface ReportedVitals extends Vitals {
-  /** The offset of the reporting broker's clock from this broker's clock. */
+  /** The skew between the reporting broker's clock and this broker's clock. */
   readonly clock: BrokerVitals['clock']
 }
 

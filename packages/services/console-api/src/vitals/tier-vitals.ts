@@ -4,7 +4,7 @@ import { type LeaderTier, tierTroubles } from '@gregor/admin/tier'
 const TROUBLES_MAX = 10
 const PLACES_MAX = 10
 
-/** A broker's tiered storage failures. This report stays bounded in size even if thousands of partitions fail. */
+/** A broker's tiered storage failures. The size of this report is bounded, even if thousands of partitions fail. */
 export interface TierVitals extends Pick<TierFacts, 'troubles'> {
   /** The reason why the broker has not been able to use the bucket since it started. */
   readonly claimProblem: string | null

@@ -10,20 +10,20 @@ interface QueueStall {
   readonly partitions: number
 }
 
-/** State that only the broker itself knows. Other Gregor versions read it, so fields may be added but never changed. */
+/** State that only the broker itself knows. For compatibility across versions, never change an existing field. */
 export interface Vitals extends Omit<BrokerVitals, 'clock'> {
   readonly version: string
   readonly startedMs: number
   readonly dirs: readonly BrokerDir[]
   readonly memory: BrokerMemoryUse
-  /** The topics in which this broker is delivering no new records to a share group. Only older brokers read this. */
+  /** The topics in which delivery to a share group has stalled on this broker. Only older brokers read this field. */
   readonly stalls?: readonly QueueStall[]
   /**
    * The age of each share group's oldest unfinished record, as a fraction of retention.ms. Covers the groups that this
    * broker coordinates. Only brokers that run older versions read this field.
    */
   readonly retentionUsed?: readonly (readonly [group: string, part: number])[]
-  /** Absent in versions without tiered storage. */
+  /** Absent if the broker runs a version that does not support tiered storage. */
   readonly tier?: TierVitals
 }
 

@@ -1,6 +1,6 @@
 import type { IconName, Pages } from '../ui/index.ts'
 
-/** A navigation entry and all pages under its path. The area's code is loaded on the first visit. */
+/** A navigation entry and all pages under its path. Their code is loaded on the first visit. */
 export interface Area {
   readonly path: string
   readonly title: string

@@ -8,7 +8,7 @@ interface LoginProps {
   readonly isOptional: boolean
 }
 
-/** This form replaces the requested page. The URL stays the same, so that the page opens after the login. */
+/** This form is shown in place of the requested page. The URL stays the same, so that the page opens after login. */
 export function Login({ onDone, isOptional }: LoginProps) {
   const user = useSignal('')
   const password = useSignal('')

@@ -44,7 +44,7 @@ export function Router() {
   )
 }
 
-/** Browsers do not retry a module that failed to load, so only a reload helps. */
+/** Browsers do not retry a module that failed to load, so the user has to reload the page. */
 function NotLoaded() {
   const wasLost = useRef(false)
   useSignalEffect(() => {

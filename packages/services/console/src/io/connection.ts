@@ -12,10 +12,10 @@ interface Session {
   readonly version: string
 }
 
-/** The page must report an unresponsive broker within 2 s, so this interval plus the timeout must be below 2 s. */
+/** This interval plus the timeout must be under 2 s, so that an unresponsive broker is reported within that time. */
 const PAUSE_MS = 500
 const TIMEOUT_MS = 1200
-/** This is longer than the timeout that triggers the notice, so that a slow response can still clear the notice. */
+/** This is longer than the timeout after which the notice is shown, so that a slow response can still clear it. */
 const GIVE_UP_MS = 5000
 
 /** The logged-in user and the broker that serves the page. Undefined until the first response. */
@@ -26,10 +26,12 @@ export const lostSinceMs = signal<number | undefined>(undefined)
 
 export const isConnected = computed(() => lostSinceMs.value === undefined)
 
-/** Polls the broker and the login state. A stream would occupy one of the six connections that all tabs share. */
+/**
+ * Polls the broker and the login state. Streaming would tie up one of the six connections that all browser tabs share.
+ */
 export function watchConnection(): void {
   effect(() => {
-    // Logins and logouts count as changes, so they are shown immediately.
+    // Rerun after every change, so that a login or logout is shown immediately.
     void changes.value
     if (!isVisible.value && session.peek() !== undefined) return undefined
     const stop = new AbortController()

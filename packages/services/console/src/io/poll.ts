@@ -3,7 +3,7 @@ import { changes } from './api.ts'
 import { after, isVisible } from './clock.ts'
 import { isConnected } from './connection.ts'
 
-/** Aborts a request that gets no response, to free its connection. */
+/** A request that gets no response within this time is aborted to free its connection. */
 const GIVE_UP_MS = 40_000
 
 export interface Poll {

@@ -16,7 +16,7 @@ export function preference<Value extends string>(name: string, initial: NoInfer<
   return choice as Signal<Value>
 }
 
-/** Storage may be blocked or full. Preferences then last only until the page is closed. */
+/** Browser storage may be blocked or full. In that case, preferences last only until the page is closed. */
 function withStorage<T>(use: (storage: Storage) => T): T | undefined {
   try {
     return use(localStorage)

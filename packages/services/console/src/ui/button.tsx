@@ -10,7 +10,9 @@ import { Text } from './text.tsx'
 
 export interface ButtonProps {
   readonly kind?: 'plain' | 'primary' | 'danger' | 'quiet'
-  /** Set this in table rows. If a small button is disabled, it shows the reason only on hover or when pressed. */
+  /**
+   * Set this for buttons in table rows. A small disabled button shows why it is disabled only on hover or when pressed.
+   */
   readonly small?: boolean
   readonly icon?: IconName
   /** The label for screen readers. Set it if the visible text does not distinguish this button from others. */
@@ -21,7 +23,7 @@ export interface ButtonProps {
   readonly changes?: boolean
   /** The missing permission, such as `Delete on topic orders`. */
   readonly denied?: string | undefined
-  /** Another reason why the button is disabled. */
+  /** The reason why the button is disabled, if it is not a missing permission. */
   readonly off?: string | undefined
   /** Disables the button without an explanation. Use this when the reason is obvious. */
   readonly disabled?: boolean

@@ -11,7 +11,7 @@ export const gregor = (...words: readonly Word[]): string => commandLine('gregor
 function quoted(word: string): string {
   if (/^[\w@%+:,./-][\w@%+=:,./-]*$/.test(word)) return word
   if (!/\p{C}/u.test(word)) return `'${word.replaceAll("'", String.raw`'\''`)}'`
-  // A terminal interprets control characters before the shell sees any quotes, so they are escaped.
+  // Escape control characters, because the terminal interprets them before the shell processes any quotes.
   return `$'${word.replaceAll(/[\p{C}'\\]/gu, escapedBytes)}'`
 }
 

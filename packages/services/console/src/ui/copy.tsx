@@ -30,7 +30,7 @@ async function toClipboard(text: string): Promise<void> {
   if (!isDone) throw new Error('The browser does not allow copying. Select the text and copy it.')
 }
 
-/** A command may contain a whole record. It is truncated for display, but is copied in full. */
+/** A command may contain an entire record. The displayed command is truncated, but the copied one is complete. */
 const SHOWN_MAX = 600
 
 /** Shows a command with a copy button. Build `line` with `commandLine`. */

@@ -59,12 +59,12 @@ interface ActDialogProps extends Omit<DialogProps, 'onClose'>, Omit<FormProps, '
   readonly confirmName?: string | undefined
 }
 
-/** Asks the user to confirm a change, and closes when `onAct` succeeds. Open it with `DialogButton` or `dialogFor`. */
+/** A confirmation dialog that closes when `onAct` succeeds. Open it with `DialogButton` or `dialogFor`. */
 export function ActDialog(props: ActDialogProps) {
   const { title, wide = false, command, confirmName, onAct, disabled = false, children, ...form } = props
   const onClose = useContext(CloseDialog)
   const typed = useSignal('')
-  // If a name has hidden characters, users can copy only its displayed form, so compare the displayed forms.
+  // Compare the displayed forms, because a user cannot copy the hidden characters in a name.
   const isConfirmed = confirmName === undefined || visible(typed.value) === visible(confirmName)
   async function act(): Promise<void> {
     await onAct()
@@ -88,7 +88,7 @@ interface DialogButtonProps extends Omit<ButtonProps, 'changes' | 'onClick'> {
   readonly dialog: ComponentChildren
 }
 
-/** Opens a dialog that changes the cluster. */
+/** A button that opens a dialog for making a change to the cluster. */
 export function DialogButton({ dialog, ...button }: DialogButtonProps) {
   const isOpen = useSignal<true | undefined>(undefined)
   return (

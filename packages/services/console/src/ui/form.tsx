@@ -9,7 +9,7 @@ export interface FormProps extends Pick<ButtonProps, 'changes' | 'denied' | 'off
   /** The button's label. It names the action, as in `Delete orders`, and is never `OK`. */
   readonly act: string
   readonly danger?: boolean
-  /** If this throws, the form shows the error and keeps its input. */
+  /** If this throws, the form shows the error and keeps the user's input. */
   readonly onAct: () => unknown
   readonly onCancel?: () => void
   readonly children?: ComponentChildren

@@ -72,7 +72,7 @@ export function Section({ title, summary, actions, children }: Titled) {
   )
 }
 
-/** The tab that matches the URL is highlighted, unless `current` overrides that. */
+/** The tab that matches the URL is highlighted, unless `current` selects a different tab. */
 export function Tabs(props: { readonly label: string; readonly tabs: readonly (Link & { current?: boolean })[] }) {
   return (
     <nav class="tabs" aria-label={props.label}>
@@ -85,7 +85,7 @@ export function Tabs(props: { readonly label: string; readonly tabs: readonly (L
   )
 }
 
-/** A row of labelled values. Undefined values are omitted. `list` puts each value on its own line. */
+/** A row of labeled values. Undefined values are omitted. `list` puts each value on its own line. */
 export function Facts(props: { readonly facts: Readonly<Record<string, ComponentChildren>>; readonly list?: boolean }) {
   return (
     <dl class={props.list === true ? 'fact-list' : 'facts'}>

@@ -10,8 +10,8 @@ export interface Preview<Body> extends Pick<Resource<Body>, 'data' | 'error'> {
 }
 
 /**
- * Requests a preview as the user types. The previous response stays until the next one arrives, so that the layout does
- * not jump. Sends no request if `body` is undefined.
+ * Requests a preview as the user types. The previous response stays visible until the next one arrives, so that the
+ * layout does not jump. Sends no request if `body` is undefined.
  */
 export function usePreview<Body>(path: string, body: object | undefined): Preview<Body> {
   const typed = body && JSON.stringify(body)

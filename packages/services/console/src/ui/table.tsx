@@ -33,7 +33,7 @@ interface TableProps<Row> {
 
 type Order = { readonly title: string; readonly isDescending: boolean } | undefined
 
-/** On a phone, rows become cards. The `j` and `k` keys focus the first link or button in the next or previous row. */
+/** On a phone, rows are shown as cards. `j` and `k` focus the first link or button in the next or previous row. */
 export function Table<Row>({ label, columns, rows, rowKey, empty, detail, pageSize = 200 }: TableProps<Row>) {
   const order = useSignal<Order>(undefined)
   const page = useSignal(0)

@@ -9,7 +9,9 @@ interface TextProps {
   readonly muted?: boolean
 }
 
-/** Renders untrusted text. Makes hidden characters visible, so they cannot change the direction of adjacent text. */
+/**
+ * Renders untrusted text. Hidden characters are made visible so that they cannot change the direction of adjacent text.
+ */
 export function Text({ value, mono = false, strong = false, small = false, muted = false }: TextProps) {
   const text = <bdi class={mono ? 'mono' : undefined}>{visible(value)}</bdi>
   if (small) return <small>{text}</small>
@@ -41,7 +43,7 @@ export function TextBlock({ value, label }: { readonly value: string; readonly l
 
 /** Renders a message from the broker, which may quote names. Text in backticks is shown as code. */
 export function Sentence({ value }: { readonly value: string }) {
-  // Capitalize only a plain word, because the message may begin with a name such as `orders-0`.
+  // Capitalize the first word only if it is an ordinary word. The message may begin with a name such as `orders-0`.
   const text = visible(value, { keepLines: true }).replace(/^[a-z](?=[a-z]* )/, (first) => first.toUpperCase())
   return (
     <span class="sentence">

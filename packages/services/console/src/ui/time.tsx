@@ -11,7 +11,9 @@ export function timeText(ms: number): string {
 
 export const zoneText = (): string => (timeZone.value === 'utc' ? 'UTC' : 'local time')
 
-/** Shows a time with seconds. Adds the date unless it is today. With `exact`, always adds the date and milliseconds. */
+/**
+ * Shows a time including seconds. The date is omitted if it is today. `exact` always shows the date and milliseconds.
+ */
 export function Time({ ms, exact = false }: { readonly ms: number; readonly exact?: boolean }) {
   const full = timeText(ms)
   const today = timeText(now.peek()).slice(0, 11)

@@ -54,7 +54,7 @@ export class Admission {
     this.#cookies = new Cookies(options.node)
   }
 
-  /** Fails with 401 or 403 unless the client may reach the route. */
+  /** Fails with 401 or 403 unless the client is allowed to access the route. */
   async visit(route: Route, headers: Headers, arrival: Arrival): Promise<Visit> {
     const isNamed = this.#options.node.config.values['http.listener.names'].length > 0
     const listeners = listenersFor(arrival, this.#options.listeners, isNamed)
@@ -159,7 +159,7 @@ function howToLogIn(peer: Peer): string {
     : 'Log in with a token: send the header Authorization: Bearer TOKEN.'
 }
 
-/** Console requests get no challenge, because the browser would show its own login dialog instead of the form. */
+/** Do not send an auth challenge to the console. The browser would show its own dialog instead of the login form. */
 function unauthorized(peer: Peer, message: string): HttpError {
   const challenge = takesPasswords(peer) ? 'Basic realm="Gregor", charset="UTF-8"' : 'Bearer realm="Gregor"'
   return new HttpError(401, message, {

@@ -6,7 +6,7 @@ import type { Route } from '../route.ts'
 
 type Settings = Pick<HttpNode, 'config' | 'metadata'>
 
-/** Every response has these headers. They forbid browsers to load content from other origins or run inline code. */
+/** Headers for every response. They prevent browsers from loading cross-origin content or running inline code. */
 export const safetyHeaders: Headers = {
   'content-security-policy':
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; form-action 'self'; " +
@@ -23,7 +23,7 @@ export const isAdminApi = ({ path }: Route): boolean => path.startsWith(`${ADMIN
 export const isFromConsole = (route: Route, headers: Headers): boolean =>
   route.path.startsWith('/console/') || (isAdminApi(route) && headers['x-gregor-console'] !== undefined)
 
-/** Rejects cross-site requests. A page on any site can reach every port that the user's browser can reach. */
+/** Rejects cross-site requests, because a page on any site can reach every port that the user's browser can reach. */
 export function checkBrowserRules(
   route: Route,
   { url, headers }: { readonly url: string; readonly headers: Headers },
@@ -43,7 +43,7 @@ export function checkBrowserRules(
   if (!isReading && (isAdminApi(route) || isFromConsole(route, headers))) checkChange(route, headers, node)
 }
 
-/** Prevents DNS rebinding: an attacker could point a host name at this broker to fake same-site requests. */
+/** Prevents DNS rebinding, in which an attacker points a host name at this broker to forge same-site requests. */
 function checkHost(host: string, node: Settings): void {
   const name = withoutPort(host)
   if (name === 'localhost' || /^(?:\d+\.\d+\.\d+\.\d+|\[[\da-f:.]+\])$/.test(name)) return
@@ -58,7 +58,7 @@ function checkHost(host: string, node: Settings): void {
 
 function isForeign({ origin, host, 'sec-fetch-site': site }: Headers, node: Settings): boolean {
   if (site === 'cross-site' || site === 'same-site') return true
-  // If the browser reports the same origin, it does not matter whether a proxy rewrote the Host header.
+  // If the browser reports a same-origin request, it does not matter whether a proxy rewrote the Host header.
   if (origin === undefined || site === 'same-origin') return false
   const from = /^https?:\/\/(.+)$/.exec(origin.toLowerCase())?.[1]
   return from === undefined || (from !== host?.toLowerCase() && !namedHosts(node).includes(from))

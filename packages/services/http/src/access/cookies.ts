@@ -7,9 +7,9 @@ type Ports = Pick<HttpNode, 'nodeId' | 'metadata' | 'clock' | 'random'>
 const LIFETIME_MS = 8 * 3_600_000
 
 /**
- * The console's session cookie contains the user and the expiry time. The signature also covers the version of the
- * user's password. A cluster-wide signing secret is created along with the first SCRAM user. Until then, each broker
- * has its own secret and its own cookie.
+ * The console's session cookie contains the user name and the expiry time. The signature also covers the version of the
+ * user's password. A cluster-wide signing secret is created when the first SCRAM user is created. Until then, each
+ * broker has its own secret and its own cookie.
  */
 export class Cookies {
   readonly #ports: Ports
@@ -48,8 +48,8 @@ export class Cookies {
   }
 
   /**
-   * The same secret is used to derive the salts of unknown users, and unauthenticated clients can see those salts. The
-   * inputs for the salts start with "SCRAM", so they cannot collide with the input signed here.
+   * This secret is also used to derive fake salts for unknown users, which unauthenticated clients can see. The input
+   * for a salt starts with "SCRAM", so it cannot collide with the input that is signed here.
    */
   #sign(claim: string, version: string): Buffer {
     const secret = scramSecret(this.#ports.metadata.image) ?? this.#ownSecret

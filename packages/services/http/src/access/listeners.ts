@@ -2,7 +2,7 @@ import { isAnyHost } from '@gregor/base'
 import type { SaslSettings } from '@gregor/config'
 import { HttpError } from '../http-error.ts'
 
-/** A Kafka client listener. HTTP has no access rules of its own, so it accepts the same clients as these listeners. */
+/** A Kafka client listener. The HTTP server has no access rules of its own and applies those of these listeners. */
 export interface KafkaListener {
   readonly name: string
   /** The IP address that the listener binds to. It may be a wildcard address. */
@@ -16,7 +16,7 @@ export interface Arrival {
   readonly remoteAddress: string
   readonly remotePort: number
   readonly localAddress: string
-  /** True for `schema.registry.port` and `rest.port`. Unlike the admin port, they are never opened just for metrics. */
+  /** True for `schema.registry.port` and `rest.port`. False for the admin port, which may be open just for metrics. */
   readonly isAtClientPort: boolean
   /** The listener whose certificates were used, and the user in the client certificate. Undefined for plaintext. */
   readonly tls?: { readonly listener: string; readonly user: string | undefined } | undefined
@@ -24,7 +24,7 @@ export interface Arrival {
 
 /**
  * Returns the listeners that a client could use over this connection, or fails with 403 if there are none. `isNamed` is
- * true if the operator chose the listeners for HTTP.
+ * true if the operator explicitly configured the listeners for HTTP.
  */
 export function listenersFor(
   arrival: Arrival,
@@ -53,7 +53,7 @@ function tlsObstacle(listener: KafkaListener, arrival: Arrival): string | undefi
   return `Clients of the listener ${name} use TLS. Use https:// on this port.`
 }
 
-/** The admin port is often open for Prometheus. Clients must not bypass a listener's bind address or firewall here. */
+/** Keeps clients from bypassing a listener's bind address or firewall via the admin port, which is often open. */
 function networkObstacle(listener: KafkaListener, arrival: Arrival): string | undefined {
   if (isFromThisHost(arrival)) return undefined
   const { name, address, sasl } = listener

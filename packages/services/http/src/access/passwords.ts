@@ -27,9 +27,9 @@ export class Passwords {
   readonly #key: Uint8Array
   /** Key derivation shares its thread pool with log writes, so logins may use only one thread. */
   readonly #thread = new Semaphore(1)
-  /** The client addresses of the attempts that are waiting for the thread. */
+  /** The client addresses of the login attempts that are waiting for the key derivation thread. */
   readonly #waiting: string[] = []
-  /** Basic auth is checked on every request, so results are cached by a digest of user, password and credential. */
+  /** Caches Basic auth results, which every request needs. The key is a digest of user, password and credential. */
   readonly #checks = new Map<string, Promise<boolean>>()
 
   constructor(users: Users | undefined, random: Random) {
@@ -52,7 +52,7 @@ export class Passwords {
       const id = this.#digest([listener.name, user, password, this.versionOf(listener, user)]).toString('base64')
       return { listener, id }
     })
-    // Cached checks run first, so that a known password is not queued behind other clients' password guesses.
+    // Run cached checks first, so that a known password does not wait behind other clients' password guesses.
     checks.sort((left, right) => Number(this.#checks.has(right.id)) - Number(this.#checks.has(left.id)))
     for (const { listener, id } of checks) {
       if (await (this.#checks.get(id) ?? this.#begin(id, listener, attempt))) return listener

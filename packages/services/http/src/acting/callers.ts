@@ -12,7 +12,7 @@ interface CallerPorts extends SessionPorts {
 
 const TIMEOUT_MS_BY_DEFAULT = 10_000
 
-/** Lets route handlers act on behalf of a client. Their actions are authorized and written to the audit log. */
+/** Lets route handlers act on behalf of a client. Each action is authorized and written to the audit log. */
 export class Callers {
   readonly #ports: CallerPorts
   readonly #sessions: Sessions

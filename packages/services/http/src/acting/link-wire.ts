@@ -14,7 +14,7 @@ export class LinkWire implements Wire {
   readonly clientId: string
   readonly #options: LinkWireOptions
   readonly #link: Link
-  /** Callbacks for the pending responses, in request order. They receive undefined if the link closes. */
+  /** Callbacks for the pending responses, in request order. If the link closes, each is called with undefined. */
   readonly #waiting: ((frame: Buffer | undefined) => void)[] = []
   #correlationId = 0
   #whyEnded: string | undefined

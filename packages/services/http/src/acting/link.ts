@@ -2,7 +2,7 @@ export interface Client {
   readonly principal: string
   readonly remoteAddress: string
   readonly remotePort: number
-  /** The Kafka listener under whose security settings the client was accepted. */
+  /** The Kafka listener whose security settings were used to accept the client. */
   readonly listener: string
   readonly clientId: string
 }

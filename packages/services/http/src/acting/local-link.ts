@@ -9,12 +9,14 @@ export interface LocalLinkPorts {
   readonly broker: Pick<BrokerInside, 'dispatcher' | 'ownDispatcher' | 'memory'>
   /**
    * The time until which each client is throttled by a quota. A Kafka client is throttled per connection. An HTTP
-   * client gets a new link for each request, so the links have to share this state.
+   * client gets a new in-process connection for each request, so these connections have to share the throttle state.
    */
   readonly pauses: Map<string, number>
 }
 
-/** Smaller requests do not wait for memory, so that the console still responds if producers have used all of it. */
+/**
+ * Requests below this size do not wait for memory, so that the console still responds when producers have used it all.
+ */
 const SMALL_BYTES_MAX = 16 * 1024
 
 /** Passes a client's requests to this broker's dispatcher, just as a connection to the Kafka port does. */

@@ -19,7 +19,7 @@ export interface SessionPorts {
 export const RETRY_TIMEOUT_MS = 15_000
 /** A placeholder address for this broker, which works even before the broker is registered. */
 const here: HostPort = { host: 'this broker', port: 0 }
-/** Longer than the 3 s that a broker waits for reports from the leaders. */
+/** This must be longer than the 3 s that a broker waits for reports from the partition leaders. */
 const ADMIN_TIMEOUT_MS = 4000
 
 /** Opens sessions for the operations and Kafka clients that run inside the broker. */

@@ -14,7 +14,7 @@ export interface NodeExchange {
   readonly arrival: Arrival
 }
 
-/** If a client stops reading and other requests need the memory that it holds, it is disconnected after this long. */
+/** A client that stops reading is disconnected after this long if other requests need the memory that it holds. */
 const STALLED_MS = 5000
 
 /** Passes a request to the service and sends the response. Never rejects. */
@@ -22,7 +22,7 @@ export async function serveRequest(service: HttpService, { request, response, ar
   if (request.socket.destroyed) return
   const end = new AbortController()
   const gone = (): void => end.abort()
-  // Listen on the socket, because the response of a pipelined request gets no close event while it is queued.
+  // Listen for the socket's close event, because a pipelined response does not get one while it is queued.
   const socket = request.socket.setMaxListeners(0).once('close', gone)
   const incoming: Incoming = {
     method: request.method!,
@@ -70,7 +70,7 @@ async function send({ status, headers, body }: HttpResponse, target: Target): Pr
   response.end()
 }
 
-/** Resolves when the connection can take more data or the request ends. Until then, the bytes count as used memory. */
+/** Resolves when the connection can take more data or the request ends. Until then, the bytes count as memory use. */
 async function write(bytes: Buffer, { response, node, signal }: Target): Promise<void> {
   if (response.writableEnded || response.destroyed) return
   let resume!: () => void

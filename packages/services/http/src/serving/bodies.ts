@@ -7,7 +7,7 @@ import { onAbort } from '../waiting.ts'
 export const BODY_BYTES_BY_DEFAULT = 1024 * 1024
 const ARRIVAL_MS = 10_000
 const JSON_LEVELS_MAX = 100
-/** The fraction of request memory for HTTP bodies. The rest is for Kafka requests, including those of HTTP handlers. */
+/** The fraction of request memory for HTTP bodies. The rest is for Kafka requests, even those from HTTP handlers. */
 const SHARE_OF_MEMORY = 1 / 4
 
 export class Bodies {
@@ -56,8 +56,8 @@ export class Bodies {
 }
 
 /**
- * Rejects a compressed body. Otherwise the compressed bytes would be stored in the record. Other encodings are allowed,
- * because some clients put their charset in this header.
+ * Rejects a compressed body, because the compressed bytes would end up in the record. Other Content-Encoding values are
+ * allowed, because some clients put their charset in this header.
  */
 export function requirePlainBody({ 'content-encoding': encoding = '' }: Headers): void {
   if (!/^(?:gzip|x-gzip|deflate|br|zstd|snappy|compress)\b/i.test(encoding)) return

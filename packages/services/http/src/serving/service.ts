@@ -34,7 +34,7 @@ export interface HttpServiceOptions {
   readonly streamsMax: number
 }
 
-/** At shutdown, requests have this long to finish. Each `Part` then has the same amount of time to close. */
+/** At shutdown, requests get this much time to finish. Each `Part` then gets the same amount of time to close. */
 const GRACE_MS = 1000
 /** The interval at which a running request checks whether its login has expired. */
 const LOGIN_CHECK_MS = 1000
@@ -169,8 +169,8 @@ export class HttpService {
   }
 
   /**
-   * Until a broker is serving, its users and ACLs may be stale. If authorization and SCRAM are both disabled, console
-   * requests are still allowed, so that the console can show the problem.
+   * Until a broker is ready to serve requests, its users and ACLs may be stale. Console requests are still allowed if
+   * authorization and SCRAM are both disabled, so that the console can show the problem.
    */
   #checkServing(route: Route, { headers }: Incoming): void {
     const { whyNotServing, broker } = this.#options

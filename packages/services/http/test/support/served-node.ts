@@ -8,7 +8,7 @@ import { Harness, type HarnessOptions } from '../../../../broker/kafka-api/test/
 import { json, type Route } from '../../src/index.ts'
 import { HttpService, type HttpServiceOptions, serveRequest, sessionRoutes } from '../../src/server.ts'
 
-/** An example of `line` is 'GET /topics'. By default, the route responds with the caller's principal. */
+/** `line` has the form 'GET /topics'. By default, the route responds with the caller's principal. */
 export function route(line: string, handle: Route['handle'] = ({ caller }) => json(caller.principal)): Route {
   const [method, path] = line.split(' ') as [Route['method'], string]
   return { method, path, doc: '', permission: '', handle }
@@ -19,7 +19,10 @@ afterEach(() => {
   for (const stop of stops.splice(0)) stop()
 })
 
-/** Serves routes on a port as broker 1 of a fake cluster with a frozen clock. The server stops when the test ends. */
+/**
+ * Starts an HTTP server for the routes. It acts as broker 1 of a fake cluster with a frozen clock, and stops when the
+ * test ends.
+ */
 export async function serve(
   routes: readonly Route[],
   options: HarnessOptions & Partial<Pick<HttpServiceOptions, 'whyNotServing' | 'openRelay'>> = {}

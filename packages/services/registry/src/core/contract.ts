@@ -29,7 +29,7 @@ export function ruleSetIn(fields: Fields, name: string): Fields | undefined {
   return ruleSet
 }
 
-/** Rejects a rule list with a misspelled name, because clients would never run it. Stored rules are not checked. */
+/** Rejects a misspelled rule list name, because clients would never run those rules. Stored rules are not checked. */
 export function requireKnownRuleKeys(ruleSet: Fields | undefined): void {
   const known = [...ruleLists, 'enableAt']
   const unknown = Object.entries(ruleSet ?? {}).find(([key, value]) => value !== null && !known.includes(key))
@@ -50,7 +50,7 @@ export function withVersion(contract: Contract, version: number | undefined): Co
 
 const digests = new WeakMap<Contract, string>()
 
-/** The digest ignores `confluent:version`. It is cached, because each lookup needs it for every version of a subject. */
+/** The digest ignores `confluent:version`. Digests are cached, because a lookup needs one for each version. */
 export function contractDigest(contract: Contract): string {
   if (!digests.has(contract)) digests.set(contract, hash('sha256', canonicalText(withVersion(contract, undefined))))
   return digests.get(contract)!

@@ -5,7 +5,7 @@ import { SUBJECT_LENGTH_MAX } from './subject.ts'
 export const registryError = (code: number, message: string): HttpError =>
   new HttpError(Number(String(code).slice(0, 3)), message, { code })
 
-/** The errors of Confluent's API. The short messages keep Confluent's wording, because clients match on them. */
+/** The errors of Confluent's API. The short messages keep Confluent's wording, because clients compare against it. */
 export const errors = {
   unreadableSchema: (principal: string) =>
     registryError(40301, `${principal} does not have Describe permission on any topic that uses this schema.`),

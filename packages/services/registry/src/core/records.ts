@@ -25,11 +25,11 @@ export type Entry =
   | { readonly type: 'CONTEXT'; readonly context: string; readonly value?: true | undefined }
   /** Soft-deletes the versions up to `value`. */
   | { readonly type: 'DELETE_SUBJECT'; readonly subject: string; readonly value?: number | undefined }
-  /** Permanently removes the soft-deleted versions of a scope. */
+  /** Permanently removes the soft-deleted versions in the given scope. */
   | { readonly type: 'CLEAR_SUBJECT'; readonly subject: string; readonly value?: true | undefined }
   /**
-   * Stores the highest id ever assigned in a context. Other registries skip a NOOP without reading its value. Their own
-   * NOOPs have no subject, so compaction never replaces this record with one of theirs.
+   * Stores the highest id ever assigned in a context. Other registry implementations skip a NOOP without reading its
+   * value. Their own NOOPs have no subject, so compaction never replaces this record with one of theirs.
    */
   | { readonly type: 'NOOP'; readonly context: string; readonly value?: number | undefined }
 
@@ -142,7 +142,7 @@ function readVersion(value: Fields): Omit<Version, 'subject' | 'version'> {
   return { ...content, id: required(integerIn, value, 'id'), guid, deleted: flagIn(value, 'deleted') ?? false }
 }
 
-/** Extracts the id from an unreadable record, such as a schema of an unknown type. Stored data may refer to the id. */
+/** Extracts the id from an unreadable record (e.g. an unknown schema type), because stored data may refer to it. */
 export function salvageId({ value }: StoreRecord): Entry | undefined {
   try {
     const fields = parseFields(value ?? '')

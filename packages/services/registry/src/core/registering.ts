@@ -42,8 +42,8 @@ export function withSchema(state: RegistryState, proposal: Proposal): Proposal {
 }
 
 /**
- * Computes the metadata and rules of a new version. If the proposal has none, those of the latest version are used. The
- * result takes precedence over the config's defaults, but not over the config's overrides.
+ * Computes the metadata and rules of a new version. If the proposal has none, the latest version's are used. They take
+ * precedence over the config's defaults, but not over its overrides.
  */
 export function contractFor(state: RegistryState, proposal: Proposal): Contract {
   const { subject, metadata, ruleSet } = proposal
@@ -64,7 +64,7 @@ export function configured(state: RegistryState, subject: string, own: Contract)
   return mergeContracts(mergeContracts(defaults, own), overrides)
 }
 
-/** Returns the subject's versions that could match a proposal, best first. The caller must still compare the texts. */
+/** Returns the subject's versions that could match a proposal, best first. The caller must compare the schema text. */
 export function possibleMatches(
   state: RegistryState,
   proposal: Proposal,

@@ -35,8 +35,8 @@ const nameOf = (rule: Fields): string => `"${String(rule['name'])}" (${wordIn(ru
 
 /**
  * Returns the rules that apply when a record is written with a schema. These are the schema's own rules, the rules of
- * its references, and the rules configured for its subject or for any of `subjects`. A config also applies to schemas
- * that were registered before the config was set.
+ * its references, and the rules configured for its subject or for any of `subjects`. Configured rules also apply to
+ * schemas that were registered before the rules were configured.
  */
 export function writeRulesOf(state: RegistryState, schema: Placed, subjects: readonly string[]): string[] {
   const contracts = subjects.map((subject) => configured(state, unaliased(state, qualified(subject)), schema))

@@ -32,7 +32,7 @@ export class RegistryState {
   readonly #highestIds = new Map<string, number>()
   readonly #notedIds = new Map<string, number>()
   readonly #arrivals: ContextId[] = []
-  /** Maps Gregor's encoding of a key to any other encodings that the topic contains for that key. */
+  /** Maps Gregor's encoding of a key to any other encodings of the same key that occur in the topic. */
   readonly #foreignKeys = new Map<string, Set<string>>()
   readonly #sizes = new Map<string, number>()
   #bytes = 0
@@ -51,7 +51,7 @@ export class RegistryState {
     return this.#highestIds
   }
 
-  /** The highest ids, as stored in dedicated NOOP records. */
+  /** The highest assigned schema ids, which are stored in dedicated NOOP records. */
   get notedIds(): ReadonlyMap<string, number> {
     return this.#notedIds
   }
@@ -93,7 +93,7 @@ export class RegistryState {
     return this.#byId.all(idText(context, id))
   }
 
-  /** Returns the version that defines this version's id. If an id was assigned twice, the first assignment wins. */
+  /** Returns the version that owns this version's id. If an id was assigned twice, the first assignment wins. */
   ownerOfId(version: Version): Version {
     return this.#byId.first(idText(contextOf(version.subject), version.id)) ?? version
   }
@@ -106,7 +106,7 @@ export class RegistryState {
     return this.#byReference.all(versionKeyText(place))
   }
 
-  /** A deletion needs a tombstone for each encoding of the entry's key. Otherwise compaction would undo it. */
+  /** Deleting an entry takes one tombstone per encoding of its key. Otherwise it would reappear after compaction. */
   recordsOf(entry: Entry): StoreRecord[] {
     const record = recordOf(entry)
     const foreign = record.value === null ? (this.#foreignKeys.get(record.key) ?? []) : []

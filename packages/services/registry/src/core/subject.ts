@@ -1,6 +1,6 @@
 /**
- * Subject names. Outside the default context, a subject is written `:.context:name`. Configs and modes belong to a
- * scope: a subject, a context (`:.context:`) or the whole registry (the empty name).
+ * Helpers for subject names. Outside the default context, a subject is written as `:.context:name`. Configs and modes
+ * belong to a scope, which is a subject, a context (`:.context:`) or the whole registry (the empty name).
  */
 
 export const defaultContext = '.'

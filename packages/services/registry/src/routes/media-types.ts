@@ -7,7 +7,7 @@ export const preferredType = 'application/vnd.schemaregistry.v1+json'
 const responseTypes = [preferredType, 'application/vnd.schemaregistry+json', 'application/json']
 const bodyTypes = new Set([...responseTypes, 'application/octet-stream', ''])
 
-/** Large enough for the largest schema with its quotes escaped. */
+/** This limit is large enough for a schema of the maximum size, even after its quotes are escaped. */
 export const BODY_BYTES_MAX = 3 * 1024 * 1024
 const DEPTH_MAX = 100
 
@@ -32,7 +32,7 @@ export function responseType(accept = ''): string | undefined {
 
 export async function readBody(request: HttpRequest): Promise<Fields> {
   if (!bodyTypes.has(request.contentType)) {
-    // `curl -d` sends a form by default, so this message is likely to be read by a person.
+    // `curl -d` sends form data by default, so the reader of this message is probably a person using curl.
     const advice = request.contentType.endsWith('form-urlencoded')
       ? ". Add the header 'Content-Type: application/json'."
       : ''

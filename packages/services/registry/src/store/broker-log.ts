@@ -30,7 +30,7 @@ const APPEND_MS = 10_000
 const FETCH_BYTES = 256 * 1024
 const DECOMPRESSED_BYTES_MAX = 64 * 1024 * 1024
 
-/** Accesses `_schemas` through inter-broker requests. These do not compete with producers for request memory. */
+/** Accesses `_schemas` through inter-broker requests, which do not compete with producers for request memory. */
 export class BrokerLog implements SchemasLog {
   readonly #node: HttpNode
 
@@ -138,7 +138,8 @@ export class BrokerLog implements SchemasLog {
   *#recordsIn(bytes: Buffer, from: number, aborted: readonly AbortedTransaction[]): Generator<LoggedRecord> {
     const isAborted = createAbortedFilter(bytes, aborted)
     for (const batch of batchesOf(bytes)) {
-      // Skipping the batch would lose schemas that another replica still has. Their ids would then be reused.
+      // Do not skip a corrupt batch. That would lose schemas that another replica still has, and their ids would be
+      // reused.
       if (!hasValidCrc(bytes, batch.position)) {
         throw new Unavailable(`its record batch at offset ${batch.baseOffset} does not match its checksum`)
       }

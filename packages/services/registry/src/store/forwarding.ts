@@ -4,7 +4,7 @@ import type { ResultOf, Change, ChangeName } from '../changes.ts'
 import { errors, registryError } from '../core/errors.ts'
 import { schemasTopic, Unavailable } from './schemas-log.ts'
 
-/** The path on which the leader of `_schemas` accepts changes from other brokers. */
+/** The HTTP path to which other brokers send changes. The leader of `_schemas` serves it. */
 export const changesPath = '/schemas/changes'
 
 /** This status means that the broker changed nothing. The sender should look up the leader again. */
@@ -30,6 +30,6 @@ export async function forward<Name extends ChangeName>(
   throw status === MISDIRECTED || status === 503 ? new Unavailable(message) : registryError(code, message)
 }
 
-/** Whether a change that failed with this error may nevertheless have been applied. */
+/** Whether a change may have been applied even though it failed with this error. */
 export const isInDoubt = (error: unknown): error is HttpError =>
   error instanceof HttpError && [50002, 50003].includes(error.code)

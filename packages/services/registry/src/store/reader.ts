@@ -9,7 +9,7 @@ export interface ReaderPorts extends Time {
   readonly logger: Logger
 }
 
-/** The state built from all records before offset `next`. */
+/** The state that results from applying all records before offset `next`. */
 interface Copy {
   readonly topicId: string | undefined
   readonly state: RegistryState
@@ -21,7 +21,7 @@ const emptyCopy = (topicId?: string): Copy => ({ topicId, state: new RegistrySta
 
 const TAIL_WAIT_MS = 2000
 const TAIL_BACKOFF_MS = 250
-/** If the local copy is stale for this long, it is reloaded, because compaction may have removed unread tombstones. */
+/** A local copy that is stale for this long is reloaded, because compaction may have removed unread tombstones. */
 const STALE_AFTER_MS = 600_000
 const RECORDS_PER_YIELD = 100
 const WARNINGS_MAX = 20
@@ -57,7 +57,10 @@ export class StoreReader {
     return this.#waiting
   }
 
-  /** Keeps the local copy up to date, because record validation and requests during an election cannot wait. */
+  /**
+   * Keeps the local copy up to date in the background. Record validation cannot wait for the copy to catch up, and
+   * neither can requests that arrive during an election.
+   */
   async #tail(): Promise<void> {
     this.#isTailing = true
     const { log, logger, scheduler, stopping } = this.#ports
@@ -108,7 +111,7 @@ export class StoreReader {
           `the schema registry is skipping a record of ${schemasTopic}. ${problem}`
         )
       }
-      // Yield only while a new copy is being built, because requests must not see a partial change in the current copy.
+      // Yield only while building a new copy. Requests read the current copy and must not see a partial change.
       if (copy !== this.#copy && count++ % RECORDS_PER_YIELD === 0) await yieldToEventLoop(this.#ports)
     }
     copy.next = next

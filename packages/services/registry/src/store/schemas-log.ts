@@ -18,9 +18,9 @@ export class Unavailable extends Error {
   override readonly name = 'Unavailable'
 }
 
-/** The interface to `_schemas`. A call fails with `Unavailable` if its term has ended. */
+/** The interface to `_schemas`. A call fails with `Unavailable` if the leadership term that it uses has ended. */
 export interface SchemasLog {
-  /** Returns the current term, or undefined if the topic does not exist. */
+  /** Returns the current leadership term of `_schemas`, or undefined if the topic does not exist. */
   term(): Promise<Term | undefined>
   create(): Promise<void>
   /** Prepares the topic so that this registry can write to it. Throws if the topic is unsuitable. */

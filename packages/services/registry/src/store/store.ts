@@ -47,8 +47,8 @@ export class Store {
   }
 
   /**
-   * Looks up immutable data, such as the schema for an id. Without a leader, the local copy is used so that producers
-   * and consumers can continue. Only an up-to-date copy can report that something does not exist.
+   * Looks up immutable data, such as the schema for an id. If there is no leader, the local copy is used so that
+   * producers and consumers can keep working. A "not found" result requires an up-to-date copy.
    */
   async find<Value>(search: (state: RegistryState, isCurrent: boolean) => Value | Promise<Value>): Promise<Value> {
     if (await this.isAvailable()) return search(this.reader.state, true)
@@ -97,7 +97,7 @@ export class Store {
     { name, input }: Change<Name>
   ): Promise<Decision<ResultOf<Name>>> {
     const { decide, sets, action } = changes[name]
-    // Mode changes are still allowed. Otherwise a registry that is both full and read-only could never be emptied.
+    // Mode changes are still allowed. Otherwise nobody could free space in a registry that is both full and read-only.
     if (sets && action !== 'administer' && state.bytes > this.#ports.bytesMax) {
       throw errors.tooLarge(
         'The schema registry is full. Delete schemas permanently, or raise gregor.memory.max.bytes.'

@@ -52,8 +52,8 @@ function requestCreation(node: HttpNode, replicationFactor: number, { validateOn
 }
 
 /**
- * `_schemas` is an ordinary topic until this registry first writes to it. Until then, another registry may use it, or
- * an operator may copy records into it. After the first write, the topic is protected.
+ * `_schemas` is an ordinary topic until this registry first writes to it. Before that, another registry may use the
+ * topic, or an operator may copy records into it. After the first write, the topic is protected.
  */
 export async function claimTopic(node: HttpNode): Promise<void> {
   const set = node.metadata.image.configOverrides(ConfigResourceType.topic, schemasTopic)
@@ -63,7 +63,8 @@ export async function claimTopic(node: HttpNode): Promise<void> {
     ...defaultConfigs.filter(([name]) => !set.has(name))
   ]
   if (missing.length > 0) await configure(node, missing)
-  // A controller on an older release does not know this key. The first change after the upgrade sets it.
+  // A controller that runs an older release does not know this config. The first change after the upgrade sets the
+  // config.
   if (!set.has(protection)) await configure(node, [[protection, 'true']], ErrorCode.INVALID_CONFIG)
 }
 

@@ -22,8 +22,8 @@ const busy = (): Error =>
   errors.timeout('The schema registry did not apply this change because it is busy with other changes. Try again.')
 
 /**
- * Applies changes one at a time on the leader of `_schemas`. An id is never assigned twice, because each decision sees
- * every record that could precede it in the log:
+ * Applies changes one at a time on the leader of `_schemas`. An id is never assigned twice, because each change is
+ * computed from every record that could precede it in the log:
  * - A change is appended only in the term in which the topic was read, so a deposed leader writes nothing.
  * - A failed write may still be committed. The writer therefore appends a no-op record after a failure and at the
  *   start of each term. Once the no-op is committed, all earlier records are committed too.
@@ -51,7 +51,7 @@ export class StoreWriter {
         const term = await this.#lead()
         const { state, position } = this.#reader
         const decision = await decide(state)
-        // A request that changes nothing must not cause this registry to take over another registry's topic.
+        // A no-op request must not cause this registry to take over another registry's topic.
         if (decision.entries.length === 0) return decision
         await log.claim()
         if (!isSameTerm(this.#settled?.term, term)) await this.#append(term, [noopRecord])

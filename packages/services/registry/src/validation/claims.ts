@@ -29,7 +29,7 @@ export class Claim {
   }
 }
 
-/** Parsing does not yield to the event loop. Without this limit, a tiny batch could hold millions of empty headers. */
+/** A tiny batch can hold millions of empty headers. Limit them, because parsing does not yield to the event loop. */
 const HEADERS_MAX = 100_000
 const headerNames = { key: Buffer.from(schemaHeaders.key), value: Buffer.from(schemaHeaders.value) }
 

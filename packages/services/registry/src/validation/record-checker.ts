@@ -35,7 +35,7 @@ export class RecordChecker {
     this.#ports = ports
   }
 
-  /** Rejects if the registry cannot validate the records right now. */
+  /** The promise rejects if the registry is currently unable to validate the records. */
   async check(batch: Buffer, rules: readonly FieldRule[]): Promise<RecordsFault | undefined> {
     const sound = validateProduceBatch(batch, { batchBytesMax: Infinity })
     if (!sound.ok) return sound.error

@@ -10,7 +10,7 @@ export class MemoryLog implements SchemasLog {
   isDown = false
   /** If set, the next append times out and is committed together with the following append. */
   delaysNext = false
-  /** Runs once, after a change is decided and before it is appended. */
+  /** Runs once, after a change has been computed but before it is appended. */
   beforeAppend: (() => Promise<unknown>) | undefined
   #uncommitted: readonly StoreRecord[] = []
   #end = 0

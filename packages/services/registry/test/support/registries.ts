@@ -26,8 +26,8 @@ interface Options {
 const router = new Router(registryRoutes)
 
 /**
- * The registries of several brokers that share one topic. They use the real routes but no sockets. Timers fire
- * immediately and advance the clock.
+ * Simulates the registries of several brokers that share one topic. The real routes are used, but without sockets.
+ * Timers fire immediately and advance the clock.
  */
 export class Registries {
   readonly log = new MemoryLog()

@@ -1,4 +1,4 @@
-/** An Avro record with int fields. A name that ends in `?` has a default. */
+/** Returns an Avro record schema with int fields. A field whose name ends in `?` has a default. */
 export function avro(name: string, ...fields: string[]): { readonly schema: string } {
   const field = (text: string) => ({
     name: text.replace('?', ''),
@@ -8,7 +8,7 @@ export function avro(name: string, ...fields: string[]): { readonly schema: stri
   return { schema: JSON.stringify({ type: 'record', name, fields: fields.map(field) }) }
 }
 
-/** An Avro record that contains the record `Part` of another subject. */
+/** Returns an Avro record schema that embeds the `Part` record from another subject. */
 export function referring(subject: string, version = 1) {
   const schema = JSON.stringify({ type: 'record', name: 'Whole', fields: [{ name: 'part', type: 'Part' }] })
   return { schema, references: [{ name: 'Part', subject, version }] }

@@ -33,7 +33,7 @@ class DocumentSplitter {
     this.#bytesMax = bytesMax
   }
 
-  /** Yields the documents that end in this chunk. The splitter cannot be used after it throws. */
+  /** Yields the documents that end in this chunk. If this method throws, the splitter can no longer be used. */
   *push(chunk: Buffer): Generator<Buffer> {
     let start = 0
     for (let at = 0; at < chunk.length; at++) {

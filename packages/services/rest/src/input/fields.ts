@@ -73,7 +73,7 @@ export class Fields {
     throw this.wrong(name, 'a single value, not a list or an object')
   }
 
-  /** Kafka limits strings to 32 KiB. The string is copied, because a slice would keep the whole body in memory. */
+  /** Kafka limits strings to 32 KiB. The string is copied, because a substring would keep the whole body in memory. */
   name(name: string): string | undefined {
     const text = this.text(name)
     if (text === undefined) return undefined
@@ -138,7 +138,7 @@ export class Fields {
     return value === undefined ? undefined : new Fields(value, this.#code, this.#prefix + name)
   }
 
-  /** `read` receives each item as a field, as in `list('ids', (item, at) => item.integer(at))`. */
+  /** Calls `read` for each item as if it were a field, for example `list('ids', (item, at) => item.integer(at))`. */
   list<Item>(name: string, read: (item: Fields, at: string) => Item | undefined): Item[] | undefined {
     const items = this.json(name)
     if (items === undefined) return undefined

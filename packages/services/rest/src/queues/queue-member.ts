@@ -7,11 +7,13 @@ import { type Taker, Takers, type TakeRequest } from './takers.ts'
 export const RECORDS_PER_TAKE_MAX = 500
 /** The size limit of a fetch from one leader. A larger batch is still returned in full. */
 const FETCH_BYTES_MAX = 1 << 20
-/** A fetch round serves the requests that were pending at its start. Rounds are short, since clients may disconnect. */
+/**
+ * A fetch round serves the requests that were pending when it started. Rounds are short because clients may disconnect.
+ */
 const ROUND_MS_MAX = 250
-/** A member leaves if it has had no requests and no locks for this long. The group can then be reset or deleted. */
+/** A member leaves the group after this long without requests or locks, so that the group can be reset or deleted. */
 const IDLE_MS_MAX = 5000
-/** An empty `take` request fails if a partition stays unavailable for this long. New groups need time to start. */
+/** How long a partition may be unavailable before an empty `take` request fails. New groups need time to start. */
 const UNAVAILABLE_MS_MAX = 5000
 const IDLE_CHECK_MS = 1000
 
@@ -34,8 +36,8 @@ export interface MemberOptions {
 
 /**
  * A share group member that serves any number of HTTP workers. It acquires only as many records as the workers are
- * waiting for. A subscription takes partition assignments away from other members, so this member unsubscribes once it
- * knows that the share state of every partition is initialized.
+ * waiting for. While subscribed, it takes partition assignments away from other members. It therefore unsubscribes as
+ * soon as it knows that the share state of every partition is initialized.
  */
 export class QueueMember {
   readonly #options: MemberOptions
@@ -58,7 +60,7 @@ export class QueueMember {
     this.#timer = options.node.scheduler.after(IDLE_CHECK_MS, this.#checkIdle)
   }
 
-  /** A failed member no longer serves `take` requests, but its receipts remain valid. */
+  /** A failed member no longer serves `take` requests, but the receipts that it issued remain valid. */
   get hasFailed(): boolean {
     return this.#hasFailed
   }
@@ -103,7 +105,7 @@ export class QueueMember {
     this.#busyAtMs = this.#nowMs
   }
 
-  /** Requests never time out during a round. Otherwise the records acquired for them would lose a delivery attempt. */
+  /** Requests never time out during a fetch round, because that would waste a delivery attempt of their records. */
   async #round(takers: readonly Taker[]): Promise<void> {
     const wanted = takers.reduce((sum, { recordsMax }) => sum + recordsMax, 0)
     const leftMs = this.#obstacle === undefined ? Math.min(...takers.map(({ endMs }) => endMs)) - this.#nowMs : Infinity

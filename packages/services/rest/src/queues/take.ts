@@ -13,7 +13,7 @@ import { receiptText } from './receipts.ts'
 
 const WAIT_MS_DEFAULT = 20_000
 const WAIT_MS_MAX = 60_000
-/** Limits pending `take` requests, so that connections remain free for acknowledgements, streams and Prometheus. */
+/** Caps pending `take` requests, so that connections remain free for acknowledgements, streams and Prometheus. */
 const countTake = concurrencyLimit(({ connectionsMax }) => Math.floor(0.4 * connectionsMax), 'takes')
 
 /** Responds with one JSON line per record, or with an empty body if there are none. */
@@ -31,13 +31,14 @@ export async function take(request: HttpRequest): Promise<HttpResponse> {
   const membership = node.part(queueMembers).of(caller, queue)
   const deliveries = await membership.member.take({ recordsMax, endMs, signal: untilStop(request) }).catch(explain)
   if (deliveries.length === 0 && node.stopping.aborted) throw stops(node)
-  // On failure, let the locks expire. If they were released, a worker that retries could use up the delivery attempts.
+  // On failure, let the locks expire instead of releasing them. Otherwise a worker that keeps retrying could use up the
+  // records' delivery attempts.
   const lines = await linesOf(request, membership, { deliveries, format })
   if (signal.aborted) await membership.member.release(deliveries)
   return lines === '' || signal.aborted ? noContent : content('application/x-ndjson', lines)
 }
 
-/** Check every HTTP request, because the member's Kafka requests always carry the address of its first worker. */
+/** Authorize every HTTP request, because the member's Kafka requests always carry its first worker's address. */
 export function requirePermissions({ caller }: HttpRequest, queue: Pick<Membership, 'group' | 'topics'>): void {
   caller.require(permissions.group.read, queue.group)
   for (const topic of queue.topics) caller.require(permissions.topic.read, topic)
@@ -61,7 +62,7 @@ function untilStop({ node, signal }: HttpRequest): AbortSignal {
 
 const codes = new Map<number | undefined, RestCode>([
   [ErrorCode.GROUP_MAX_SIZE_REACHED, RestCode.tooMany],
-  // These two errors mean that the name belongs to a consumer group.
+  // These two errors mean that the group name is already used by a consumer group.
   [ErrorCode.INCONSISTENT_GROUP_PROTOCOL, RestCode.conflict],
   [ErrorCode.GROUP_ID_NOT_FOUND, RestCode.conflict]
 ])

@@ -3,7 +3,7 @@ import { onAbort } from '@gregor/http'
 
 export interface TakeRequest {
   readonly recordsMax: number
-  /** The monotonic time at which the request gives up and returns no records. */
+  /** The monotonic time at which the request times out and returns no records. */
   readonly endMs: number
   /** Cancels the wait. No records are returned. */
   readonly signal: AbortSignal

@@ -33,12 +33,12 @@ export class HttpConsumer extends Consumer {
     this.#node = node
   }
 
-  /** Seeks back to records that the client did not receive. */
+  /** Seeks back to the records that the client did not receive, so that they are read again. */
   unread(records: readonly FetchPosition[]): void {
     this.assign(records.filter((record) => this.has(record)).toReversed())
   }
 
-  /** Returns the next records. The result may be empty, even before the wait is over. */
+  /** Returns the next records. The result may be empty even if the timeout has not expired. */
   async next(options: PollOptions, { records = Infinity, bytes = Infinity } = {}): Promise<ConsumerRecord[]> {
     await yieldToEventLoop(this.#node)
     const limits = { records: Math.min(records, slice.records), bytes: Math.min(bytes, slice.bytes) }

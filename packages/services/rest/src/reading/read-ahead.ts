@@ -5,7 +5,7 @@ interface Holder {
   dropBuffered(): void
 }
 
-/** Limits the memory that HTTP consumers use for prefetching. Evicts slow clients, so that they never block others. */
+/** Limits the prefetch memory of HTTP consumers. Slow clients lose their buffers so that they cannot block others. */
 export class ReadAhead {
   readonly #bytesMax: number
   /** Ordered from least to most recently active. */
@@ -16,7 +16,7 @@ export class ReadAhead {
     this.#bytesMax = bytesMax
   }
 
-  /** Updates the size of a holder. If necessary, other holders are evicted, but the given holder never is. */
+  /** Updates a holder's size. This may evict other holders, but never the given one. */
   hold(holder: Holder, bytes: number): void {
     this.release(holder)
     if (bytes === 0) return

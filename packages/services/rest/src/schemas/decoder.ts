@@ -28,7 +28,7 @@ interface SchemaNote {
   readonly message: string | undefined
   /** The stored bytes. Set only if the JSON would encode to different bytes. */
   readonly base64: string | undefined
-  /** The rules that a deserializer would have run. If any were skipped, the JSON may contain ciphertext. */
+  /** The deserializer rules that were skipped. If there are any, the JSON may contain ciphertext. */
   readonly skippedRules: readonly string[] | undefined
 }
 
@@ -51,7 +51,7 @@ interface Framed {
   readonly payload: Payload
 }
 
-/** Throws if the registry is unavailable. A fallback to raw data would change the output format. */
+/** Throws if the registry is unavailable, because falling back to raw data would change the output format. */
 export class Decoder {
   readonly #context: Pick<HttpRequest, 'caller' | 'node'>
   readonly #schemas = new LruMap<Result<KnownSchema, string>>(SCHEMAS_MAX)
@@ -60,7 +60,7 @@ export class Decoder {
     this.#context = context
   }
 
-  /** Decodes to the standard JSON form of each schema type. */
+  /** Decodes the records to JSON, using the standard JSON mapping of each schema type. */
   async decode(records: readonly Encoded[], field: Field, unions: 'wrapped' | 'plain'): Promise<Decoded[]> {
     const results = await this.#each(records, field, (source, payloads) =>
       registryOf(this.#context.node).formats.decode(source, payloads, { unions })

@@ -22,7 +22,8 @@ export class Encoder {
   static async find(request: HttpRequest, choice: SchemaChoice): Promise<Encoder> {
     const subjects = [`${request.param('topic')}-${choice.field}`, ...(choice.subject ? [choice.subject] : [])]
     const schema = await findSchema(request, choice)
-    // Schema text contains no rules, so it may match a version that predates them. Check the latest version too.
+    // Schema text does not include rules, so the text may match a version that was registered before the rules were
+    // added. Check the latest version too.
     const withLatest = choice.id === undefined && choice.text !== undefined
     return new Encoder(request.node, schema, registryOf(request.node).whyNotWritable(schema, subjects, { withLatest }))
   }

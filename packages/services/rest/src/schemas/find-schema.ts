@@ -5,7 +5,7 @@ import { errors, faultCodes, RestCode, restError } from '../errors.ts'
 
 export const subjectStrategies = ['TOPIC_NAME', 'RECORD_NAME', 'TOPIC_RECORD_NAME'] as const
 
-/** Selects a schema by `id`, by `text` (which is registered) or by `version`, in that order. Defaults to the latest. */
+/** Selects a schema by `id`, `text` or `version`, in that order. Text gets registered. The default is the latest. */
 export interface SchemaChoice {
   readonly field: 'key' | 'value'
   readonly type?: SchemaType | undefined

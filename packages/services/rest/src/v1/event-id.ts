@@ -3,7 +3,7 @@ import { errors } from '../errors.ts'
 /** The next offset to read, by partition. */
 export type Offsets = ReadonlyMap<number, number>
 
-/** A stream's position, such as `0:12,1:7`. A group adds `@member.group`, so that any broker can commit the id. */
+/** A stream's position, such as `0:12,1:7`. With a group, the suffix `@member.group` lets any broker commit it. */
 export interface EventId {
   readonly offsets: Offsets
   readonly member?: { readonly id: string; readonly group: string } | undefined

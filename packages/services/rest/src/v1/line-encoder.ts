@@ -76,7 +76,7 @@ export class LineEncoder {
     return records.map((record) => (encoded.has(record) ? { ...record, [field]: encoded.get(record) } : record))
   }
 
-  /** Returns the records whose original bytes still decode to the line's JSON. Edited lines must be encoded again. */
+  /** Finds the records whose original bytes still decode to the JSON in their line. Edited lines must be re-encoded. */
   async #unchanged(records: readonly LineRecord[], field: Field, encoder: Encoder): Promise<LineRecord[]> {
     if (encoder.ruleProblem !== undefined) return []
     const topic = this.#request.param('topic')

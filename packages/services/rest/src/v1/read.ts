@@ -15,7 +15,7 @@ import { planStream, TopicStream } from './topic-stream.ts'
 
 const eventsType = 'text/event-stream'
 const linesType = 'application/x-ndjson'
-/** Proxies close idle connections, and a disconnected client can only be detected by writing to it. */
+/** Write periodically, because proxies close idle connections and only a write can detect a disconnected client. */
 const SPACE_EVERY_MS = 15_000
 
 export async function readTopic(request: HttpRequest): Promise<HttpResponse> {

@@ -6,12 +6,12 @@ import type { ReadOptions } from './read-options.ts'
 const containerStart = /^\s*[{[]/
 const base64Start = /^\s*\{\s*"base64"\s*:/
 
-/** Only objects and arrays are treated as JSON, so that the keys 42 and 42a are both text. */
+/** Only objects and arrays are treated as JSON, so that the keys 42 and 42a are both returned as strings. */
 function asJsonOrText(bytes: Buffer): string {
   return (containerStart.test(bytes.toString('latin1', 0, 16)) ? asJsonLine(bytes) : undefined) ?? asText(bytes)
 }
 
-/** Stored JSON of the form `{"base64":…}` is shown as text, because it would otherwise be read as binary data. */
+/** JSON of the form `{"base64":…}` is returned as a string. Otherwise clients would mistake it for binary data. */
 function asUnambiguous(bytes: Buffer): string {
   const shown = asJsonOrText(bytes)
   return base64Start.test(shown) && Object.keys(JSON.parse(shown) as object).length === 1 ? asText(bytes) : shown

@@ -4,7 +4,7 @@ import { readTimeHeader } from '@gregor/protocol'
 import { errors } from '../errors.ts'
 import type { Fields } from '../input/fields.ts'
 
-/** Maps each scheduling header to the query parameter that sets the header as a delay from the current time. */
+/** For each scheduling header, the query parameter that sets it relative to the current time. */
 const fromNow = { 'deliver-at': 'delay', 'expires-at': 'expires-in' } as const
 /** Leaders accept timestamps with up to 15 digits. */
 const TIME_MS_MAX = 10 ** 15 - 1
@@ -20,7 +20,7 @@ export function scheduleHeaders(query: Fields, nowMs: number): { key: string; va
   return Object.entries(times).flatMap(([key, ms]) => (ms === undefined ? [] : { key, value: headerValueOf(ms) }))
 }
 
-/** Rejects a record that retention would delete before delivery. Skipped if the caller may not read topic configs. */
+/** Rejects a record that retention would delete before delivery, provided the caller may read the topic's configs. */
 export async function checkDelay({ caller, node, param, session }: HttpRequest, query: Fields): Promise<void> {
   const nowMs = node.clock.wallMs()
   const dueMs = timeOf(query, 'deliver-at', nowMs)

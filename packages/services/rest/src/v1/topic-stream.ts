@@ -16,19 +16,21 @@ import { eventIdText, type Offsets } from './event-id.ts'
 import type { ReadOptions } from './read-options.ts'
 import { recordsAsJson } from './record-json.ts'
 
-/** How often a stream checks whether its topic has gained partitions or has been deleted. */
+/** How often a stream checks whether its topic has new partitions or has been deleted. */
 const TOPIC_AGE_MS_MAX = 1000
-/** Each event id lists all partitions, so fewer records are sent per event-loop iteration if there are many. */
+/** Each event id lists every partition, so a topic with many partitions gets fewer records per event-loop iteration. */
 const ID_OFFSETS_PER_TURN = 20_000
 
 export interface StreamPlan extends ReadOptions {
   readonly topic: Topic
   readonly start: readonly FetchPosition[]
-  /** Undefined if the stream keeps following the topic. */
+  /** The offsets at which the stream ends, or undefined if it follows the topic indefinitely. */
   readonly ends: Offsets | undefined
 }
 
-/** Runs the steps that can fail. This happens before the response starts, so that an error can still set the status. */
+/**
+ * Runs the steps that can fail. They run before the response starts, so that an error can still set the HTTP status.
+ */
 export async function planStream(request: HttpRequest, options: ReadOptions): Promise<StreamPlan> {
   const { caller, session } = request
   const { from, partition, group } = options
@@ -103,7 +105,7 @@ export class TopicStream {
     const { group, topic, start } = this.#plan
     if (group === undefined) {
       this.#consumer.assign(start)
-      // Send the position now. Otherwise a client would skip records if it reconnected before receiving any.
+      // Send the position now. Otherwise a client that reconnects before its first record would skip records.
       return send({ event: 'start', id: this.#id(offsetsOf(start)), data: '{}' })
     }
     this.#subscription = await this.#consumer.subscribe({
@@ -158,7 +160,7 @@ export class TopicStream {
     return ends === undefined ? Infinity : (ends.get(partition) ?? 0)
   }
 
-  /** Partitions that were added after the stream started are read from the beginning. */
+  /** If a partition was added after the stream started, it is read from the beginning. */
   #startOf(places: readonly TopicPartition[]): FetchPosition[] {
     const offsets = offsetsOf(this.#plan.start)
     return places.map((place) => ({ ...place, offset: offsets.get(place.partition) ?? 0 }))

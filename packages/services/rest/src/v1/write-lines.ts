@@ -9,10 +9,10 @@ import { Fields, parsed } from '../input/fields.ts'
 import type { OutgoingRecord, TopicWriter } from '../writing/topic-writer.ts'
 import type { LineEncoder, LineRecord } from './line-encoder.ts'
 
-/** A small body is fully validated before the first record is written. */
+/** A body within these limits is fully validated before the first record is written. */
 const holdLimits = { bytesMax: 1 << 20, quietMs: 100 }
 const LINES_PER_TURN = 1000
-/** A smaller body needs about as much memory as its connection, so it does not count towards the upload limit. */
+/** A body below this size uses about as much memory as its connection, so it does not count toward the upload limit. */
 const UPLOAD_BYTES_MIN = 64 << 10
 const countUpload = concurrencyLimit(32, 'large line uploads')
 
@@ -34,7 +34,7 @@ interface Block {
   readonly bytes: number
 }
 
-/** Writes the lines of a body of any length as they arrive. After an error, the response names the unwritten lines. */
+/** Produces the lines of an unbounded body as they arrive. On error, the response lists the unwritten lines. */
 export async function writeLines(request: HttpRequest, writing: LineWriting): Promise<HttpResponse> {
   if (Number(request.headers['content-length'] ?? Infinity) >= UPLOAD_BYTES_MIN) countUpload(request)
   const tally = new Tally()

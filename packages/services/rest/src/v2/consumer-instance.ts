@@ -32,8 +32,8 @@ export type Topics = MemberOptions['subscription']
 
 /**
  * A consumer that persists between requests. Call its methods through `exclusively`. As in Kafka's Java consumer, each
- * read confirms the records of the previous read. `autoCommit` commits only confirmed records. A partition cannot be
- * reassigned until its records are confirmed.
+ * read implicitly confirms that the client received the previous records. `autoCommit` commits only confirmed records.
+ * A partition cannot be reassigned until its records are confirmed.
  */
 export class ConsumerInstance {
   readonly settings: ConsumerSettings
@@ -92,7 +92,8 @@ export class ConsumerInstance {
       onRevoke: (positions) => this.#release(positions),
       onAssignment: () => this.#syncWhileIdle()
     })
-    // Resolve the start offsets now, so that `latest` means the time of the subscription rather than of the first read.
+    // Resolve the start offsets now, so that `latest` refers to the time of the subscription, not the time of the first
+    // read.
     await this.#subscription.sync()
   }
 
@@ -153,7 +154,7 @@ export class ConsumerInstance {
     this.#syncWhileIdle()
   }
 
-  /** Commits only if the client asked to close. A client that disappeared may not have processed its last records. */
+  /** Commits only if the client requested the close. A client that vanished may not have processed its last records. */
   async close({ confirmed }: { readonly confirmed: boolean }): Promise<void> {
     this.#isClosed = true
     this.#endRead()
@@ -181,7 +182,7 @@ export class ConsumerInstance {
     return positions.filter((position) => this.#committed.get(partitionText(position)) !== position.offset)
   }
 
-  /** A failure is only logged: either the next commit covers these offsets, or the records are delivered again. */
+  /** A failure is only logged. Either the next commit covers these offsets, or the records are redelivered. */
   async #autoCommit(positions: readonly FetchPosition[]): Promise<void> {
     if (this.settings.autoCommit) await this.#commit(this.#uncommitted(positions)).catch(this.#logFailure)
   }
@@ -191,7 +192,9 @@ export class ConsumerInstance {
     for (const position of positions) this.#committed.delete(partitionText(position))
   }
 
-  /** Handles a rebalance between reads, so that new members do not have to wait. If it fails, the next read retries. */
+  /**
+   * Handles a rebalance between reads, so that new members do not have to wait. The next read retries a failed attempt.
+   */
   #syncWhileIdle(): void {
     this.exclusively(async () => (this.#isProcessing ? undefined : this.#subscription?.sync())).catch(this.#logFailure)
   }

@@ -15,9 +15,9 @@ import { IDLE_MS_MAX, Instances } from './instances.ts'
 import { TIMEOUT_MS_MAX } from './poll.ts'
 
 /*
- * An instance exists only on the broker that created it. Other brokers forward requests to that broker. A generated
- * instance id contains the broker's id. If the client chooses a name, the broker's id cannot be added, because clients
- * build URLs from the name. Brokers locate such instances by querying each other.
+ * A consumer instance exists only on the broker that created it. Other brokers forward requests to that broker. A
+ * generated instance id contains the broker's id. A client-chosen name cannot be extended with the broker's id, because
+ * clients build URLs from the name. To locate such an instance, a broker queries the other brokers.
  */
 
 const generatedId = /^gregor-(\d{1,10})-[\w-]{22}$/
@@ -31,7 +31,7 @@ const knownHomes: Part<LruMap<number>> = { open: () => new LruMap(2000) }
 
 export const instancePath = '/consumers/{group}/instances/{instance}'
 
-/** Instances are scoped to a principal. One principal cannot detect another principal's instances. */
+/** Instances are scoped to a principal, so one principal cannot discover another principal's instances. */
 const keyOf = ({ caller, param }: HttpRequest, name = param('instance')): string =>
   JSON.stringify([caller.principal, param('group'), name])
 
@@ -61,7 +61,8 @@ export async function createInstance(
     `Consumer instance ${name} already exists. Use it, delete it, or choose another name.`
   )
   if (here.has(key)) throw exists
-  // Add the instance before asking other brokers, so that a concurrent creation with the same name is detected.
+  // Add the instance before querying the other brokers, so that concurrent attempts to create the same name are
+  // detected.
   here.add(key, () => new ConsumerInstance(request, name, settings))
   if (chosenName !== undefined && (await findHost(request, name)) !== undefined) {
     await here.delete(key)
@@ -105,7 +106,7 @@ async function forwardHome(request: HttpRequest): Promise<HttpResponse | undefin
   return forward(home)
 }
 
-/** Brokers that do not respond are ignored, because their instances would be unusable anyway. */
+/** Brokers that do not respond are ignored, because their consumer instances would be unusable anyway. */
 async function findHost(request: HttpRequest, name: string): Promise<number | undefined> {
   const question = { method: 'GET', url: `${pathOf(request, name)}/presence`, timeoutMs: PRESENCE_TIMEOUT_MS } as const
   const brokers = await otherBrokers(request)

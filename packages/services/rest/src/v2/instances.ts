@@ -14,7 +14,7 @@ interface Entry<Instance> {
   expiry?: Timer
 }
 
-/** The consumer instances on a broker. An idle instance is closed, so that its partitions are reassigned. */
+/** The consumer instances on a broker. Idle instances are closed so that their partitions can be reassigned. */
 export class Instances<Instance extends Closable> {
   readonly #scheduler: Scheduler
   readonly #entries = new Map<string, Entry<Instance>>()
@@ -37,7 +37,7 @@ export class Instances<Instance extends Closable> {
     this.#expireLater(key, entry)
   }
 
-  /** The instance must exist. It does not expire during the call. */
+  /** Runs `call` on an instance, which must exist. The instance cannot expire during the call. */
   async use<Value>(key: string, call: (instance: Instance) => Promise<Value>): Promise<Value> {
     const entry = this.#entries.get(key)!
     entry.expiry?.cancel()
@@ -61,7 +61,7 @@ export class Instances<Instance extends Closable> {
   }
 
   #expireLater(key: string, entry: Entry<Instance>): void {
-    // If the instance cannot leave its group, the session timeout removes it.
+    // If the instance fails to leave its group, the coordinator removes it after the session timeout.
     entry.expiry = this.#scheduler.after(IDLE_MS_MAX, () => void this.delete(key).catch(() => {}))
   }
 }

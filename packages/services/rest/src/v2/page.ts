@@ -64,7 +64,8 @@ export class Page {
       throw errors.misfit(
         `The value at offset ${offset} of ${place} cannot be read as ${this.#format}: ${value.error}. Read it as binary, or continue at offset ${offset + 1}.`
       )
-    // Most topics have plain keys regardless of their value format. Karapace clients expect such keys to be in base64.
+    // Most topics have plain keys, regardless of the value format. Karapace clients expect such keys to be
+    // base64-encoded.
     const keyText = key.ok ? key.value : asBase64(record.key!)
     const item = `{"topic":"${topic}","key":${keyText},"value":${value.value},"partition":${partition},"offset":${offset},"timestamp":${timestamp}}`
     this.#items.push(item)

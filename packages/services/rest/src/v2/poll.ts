@@ -8,21 +8,23 @@ import { Page } from './page.ts'
 
 export const TIMEOUT_MS_DEFAULT = 1000
 export const TIMEOUT_MS_MAX = 60_000
-/** After the first records arrive, the request waits this long for more of them, as other leaders may be slower. */
+/** How long the request waits for more records after the first ones arrive. Other leaders may respond more slowly. */
 const LINGER_MS = 100
 
 export interface PollOptions {
   readonly format: Format
   /** The default if the request has no timeout. */
   readonly timeoutMs: number
-  /** The response is delayed until the keys and values reach this size in total, or until the timeout expires. */
+  /** The response is delayed until the total size of the keys and values reaches this limit or the timeout expires. */
   readonly bytesMin: number
   readonly signal: AbortSignal
-  /** Called before each poll while the response is still empty. The assignment may change only at these points. */
+  /**
+   * Called before each poll as long as the response is still empty. The assignment can change only during this call.
+   */
   readonly prepare?: () => Promise<void> | undefined
 }
 
-/** Returns the next records as a JSON array. Afterwards, the consumer is positioned just past the last record. */
+/** Returns the next records as a JSON array. Afterward, the consumer is positioned just past the last record. */
 export async function poll(request: HttpRequest, consumer: HttpConsumer, options: PollOptions): Promise<string> {
   const { clock } = request.node
   const { signal } = options
@@ -58,7 +60,7 @@ export async function pollPartition(
   options: PollOptions & { readonly endOf: () => Promise<number> }
 ): Promise<string> {
   const { clock } = request.node
-  // Longer than the consumer's retry timeout, so that the more informative storage error is reported first.
+  // This is longer than the consumer's retry timeout, so that the more informative storage error is reported first.
   const deadline = clock.monotonicMs() + 2 * RETRY_TIMEOUT_MS
   let end: number | undefined
   for (;;) {

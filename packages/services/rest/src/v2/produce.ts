@@ -60,7 +60,7 @@ async function columnOf(request: HttpRequest, { format, fields, records }: Body,
     const code = field === 'key' ? RestCode.noKeySchema : RestCode.noValueSchema
     throw restError(code, `The records have ${field}s, so the body needs "${field}_schema" or "${field}_schema_id".`)
   }
-  // A schema id implies its own type, so keys and values can use different schema types.
+  // A schema id determines the schema type, so keys and values can use different types.
   const choice = id === undefined ? { field, type: schemaTypeOf[format], text } : { field, id }
   const encoder = await Encoder.find(request, choice)
   const items = texts.map((text) => ({ text }))

@@ -9,11 +9,11 @@ import type { RecordRequest } from './record-request.ts'
 
 interface Encoded {
   readonly bytes: Buffer | null
-  /** The fields that describe this key or value in the response, apart from its size. */
+  /** The response fields that describe this key or value, other than its size. */
   readonly facts: object
 }
 
-/** A record being processed. Once it has an error, the remaining steps skip it. */
+/** A record that is being processed. If one step fails, the remaining steps skip the record. */
 interface Job {
   record?: RecordRequest
   key?: Encoded

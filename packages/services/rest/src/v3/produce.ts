@@ -9,7 +9,7 @@ import { batchedRecord, streamedRecord } from './record-request.ts'
 import { clusterRoute } from './resources.ts'
 
 const ENTRIES_MAX = 10
-/** A body below this size gets a single, immediate response. It does not count towards the broker's stream limit. */
+/** A body below this size gets a single, immediate response and does not count toward the broker's stream limit. */
 const STREAMED_BYTES_MIN = 16 << 10
 
 const route = (name: string, doc: string, handle: (request: HttpRequest) => Promise<HttpResponse>): Route =>

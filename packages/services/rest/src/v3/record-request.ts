@@ -19,7 +19,7 @@ export interface RecordRequest extends Omit<OutgoingRecord, 'key' | 'value'> {
   readonly value: Data | undefined
 }
 
-/** Parses one document from a request to the `records` endpoint. Errors for common mistakes explain the fix. */
+/** Parses one document from a request to the `records` endpoint. For common mistakes, the error explains the fix. */
 export function streamedRecord(document: Json, topic: string): RecordRequest {
   if (isJsonArray(document))
     throw errors.malformed(

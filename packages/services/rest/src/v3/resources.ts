@@ -17,7 +17,7 @@ export class ResourcePath {
     this.#clusterId = clusterId
   }
 
-  /** `at('topic', 'a')` appends `topics/a` to this location. Without an id, the noun is the whole segment. */
+  /** `at('topic', 'a')` appends `topics/a` to this path. If there is no id, only the noun is appended. */
   at(noun: string, id?: string | number): ResourcePath {
     const [path, name] = id === undefined ? [noun, noun] : [`${noun}s/${encodeURIComponent(id)}`, `${noun}=${id}`]
     return new ResourcePath(`${this.url}/${path}`, `${this.#name}/${name}`, this.#clusterId)
@@ -71,7 +71,7 @@ interface Collection<Item> {
   /** The description on the reference page, for example 'the partitions of a topic'. */
   readonly what: string
   readonly permission: string
-  /** The path of an item, relative to the list, and the item field that supplies each path parameter. */
+  /** The path of an item relative to the list, and a mapping from path parameters to the item's fields. */
   readonly item: {
     readonly path: string
     readonly keys: Readonly<Record<string, keyof Item>>

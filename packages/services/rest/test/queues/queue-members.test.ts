@@ -4,7 +4,7 @@ import { expect, test } from '@jest/globals'
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
 import { queueMembers } from '../../src/queues/queue-members.ts'
 
-/** One of three brokers. It can host two members per group, and three in total. */
+/** Simulates one of three brokers. The broker can host two members per group and three members in total. */
 function broker() {
   const time = new ManualTime()
   const members = queueMembers.open({

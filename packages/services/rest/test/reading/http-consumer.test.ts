@@ -11,7 +11,7 @@ import { fakeRequest } from '../support/fake-request.ts'
 const batchRecords = 4
 const end = 10
 
-// Otherwise the first fetch would have to wait in real time while zstd loads.
+// Load zstd up front. Otherwise the first fetch would have to wait for it in real time.
 beforeAll(() => prepareZstd())
 
 function batchAround(offset: number, record: Partial<NewRecord>): Buffer {

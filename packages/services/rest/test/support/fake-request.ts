@@ -13,8 +13,8 @@ const BACKOFF_MS = 100
 type Serve = (apiKey: number, message: never, broker: number) => unknown
 
 /**
- * Creates a request in a fake cluster with brokers 1 and 2 and topic `t`. Backoffs advance the clock. The test may
- * modify `leaders`.
+ * Creates a request in a fake cluster that has brokers 1 and 2 and a topic `t`. A backoff advances the clock instead of
+ * waiting. The test may modify `leaders`.
  */
 export function fakeRequest(leaders: readonly number[], serve: Serve) {
   const time = new ManualTime()

@@ -9,7 +9,9 @@ const answer = (fields: object) => ({
   responses: [{ partitionResponses: [{ errorCode: ErrorCode.NONE, logAppendTimeMs: -1, recordErrors: [], ...fields }] }]
 })
 
-/** A leader that deduplicates batches, accepts at most three records per batch, and rejects the value `bad`. */
+/**
+ * Simulates a leader that deduplicates batches, accepts at most three records per batch, and rejects the value `bad`.
+ */
 function leader() {
   const state = { log: [] as string[], producers: 0, responsesToLose: 0, forgets: false }
   const known = new Map<string, number>()

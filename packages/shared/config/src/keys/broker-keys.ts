@@ -48,7 +48,7 @@ export type BrokerConfigValues = ConfigValues<typeof brokerKeys>
 /** The config of a node whose config file is empty. */
 export const defaultBrokerConfig: BrokerConfigValues = defaultValues(brokerKeys)
 
-/** Every key that a config file may contain, including ignored keys and keys that accept only their default. */
+/** Every key that a config file may contain, including ignored keys and keys that accept only their default value. */
 export const allBrokerKeys: ReadonlyMap<string, ConfigKey> = new Map<string, ConfigKey>([
   ...Object.entries(brokerKeys),
   ...Object.entries(ignoredKeys),

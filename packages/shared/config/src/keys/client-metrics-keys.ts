@@ -1,6 +1,6 @@
 import { type ConfigKey, configKeys, intKey, listKey } from '../config-key.ts'
 
-/** The keys of a client metrics subscription (config resource type CLIENT_METRICS, KIP-714), with Kafka's names. */
+/** The configs of a client metrics subscription (config resource type CLIENT_METRICS, KIP-714), named as in Kafka. */
 export const clientMetricsKeys = configKeys({
   metrics: listKey({
     defaultValue: [],

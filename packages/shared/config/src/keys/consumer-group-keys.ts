@@ -2,7 +2,7 @@ import { type ConfigKey, configKeys, intKey } from '../config-key.ts'
 import { shareGroupKeys } from './share-group-keys.ts'
 import { unsupportedGroupKeys } from './unsupported-group-keys.ts'
 
-/** Per-group configs (config resource type GROUP), with Kafka's names. */
+/** Per-group configs (config resource type GROUP). The names are the same as in Kafka. */
 export const consumerGroupKeys = configKeys({
   'consumer.session.timeout.ms': intKey({
     defaultValue: 45_000,

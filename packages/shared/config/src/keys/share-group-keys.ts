@@ -1,6 +1,6 @@
 import { booleanKey, configKeys, type ConfigValues, intKey, listKey, stringKey } from '../config-key.ts'
 
-/** The share group settings that the broker limits with `group.share.min.…` and `group.share.max.…`. */
+/** The share group settings that are bounded by the broker's `group.share.min.…` and `group.share.max.…` configs. */
 export const limitedShareSettings = [
   'session.timeout.ms',
   'heartbeat.interval.ms',

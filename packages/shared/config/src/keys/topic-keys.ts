@@ -42,7 +42,7 @@ const subjectNameStrategy = (field: string): ReturnType<typeof stringKey> =>
     doc: `The subject that is checked by confluent.${field}.schema.validation: TOPIC-${field}, the name of the record type, or TOPIC-NAME.`
   })
 
-/** All topic configs that Gregor uses, with Kafka's names, defaults and bounds. */
+/** All topic configs that Gregor uses. The names, defaults and bounds are the same as in Kafka. */
 export const topicKeys = configKeys({
   'cleanup.policy': listKey({
     defaultValue: ['delete'],
@@ -277,7 +277,7 @@ export type TopicConfigValues = ConfigValues<typeof topicKeys>
 /** The config of a topic without overrides. */
 export const defaultTopicConfig: TopicConfigValues = defaultValues(topicKeys)
 
-/** Every config that a topic may have, including those that accept only their default. */
+/** Every config that a topic may have, including the configs that accept only their default value. */
 export const allTopicKeys: ReadonlyMap<string, ConfigKey> = new Map<string, ConfigKey>([
   ...Object.entries(topicKeys),
   ...Object.entries(unsupportedTopicKeys)

@@ -1,7 +1,7 @@
 import type { ConfigKey } from '../config-key.ts'
 import { keyRows } from './key-rows.ts'
 
-/** Apache Kafka group configs for group types that Gregor does not support yet. Each accepts only its default. */
+/** Kafka's configs for group types that Gregor does not support yet. Each config accepts only its default value. */
 export const unsupportedGroupKeys: Readonly<Record<string, ConfigKey>> = Object.fromEntries(
   keyRows({ unsupported: 'streams groups are not supported yet. Run Kafka Streams with group.protocol=classic.' }, [
     ['streams.assignment.interval.ms', 'int', 1_000, { brokerDefault: 'group.streams.assignment.interval.ms' }],

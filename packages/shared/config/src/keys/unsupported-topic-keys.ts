@@ -2,8 +2,8 @@ import type { ConfigKey } from '../config-key.ts'
 import { keyRows } from './key-rows.ts'
 
 /**
- * Apache Kafka topic configs for features that Gregor does not support yet. Each accepts its default, so existing Kafka
- * topic definitions still work. Any other value is rejected.
+ * Apache Kafka topic configs for features that Gregor does not support yet. Each config accepts only its default value,
+ * so that existing Kafka topic definitions still work.
  */
 export const unsupportedTopicKeys: Readonly<Record<string, ConfigKey>> = Object.fromEntries(
   keyRows({ unsupported: 'there is no separate limit for decompressed records yet. Use max.message.bytes.' }, [

@@ -7,7 +7,7 @@ import { readTokenSettings, type TokenSettings } from './token-settings.ts'
 export type MechanismSettings = PasswordMechanism | TokenMechanism
 
 interface AnyMechanism {
-  /** How long a login is valid (`connections.max.reauth.ms`). With 0, it lasts as long as the connection. */
+  /** How long a login is valid (`connections.max.reauth.ms`). 0 means for the lifetime of the connection. */
   readonly lifetimeMs: number
 }
 
@@ -53,7 +53,7 @@ const advice = 'set it to SCRAM-SHA-512, SCRAM-SHA-256, PLAIN or OAUTHBEARER'
 
 /**
  * Reads the settings of a listener whose protocol is SASL_PLAINTEXT or SASL_SSL. `jaasFile` contains the sections of a
- * JAAS file, which apply if the config has no `sasl.jaas.config`.
+ * JAAS file. They are used if `sasl.jaas.config` is not set.
  */
 export function readSaslSettings(
   config: BrokerConfig,
@@ -101,7 +101,8 @@ function readMechanism(options: MechanismOptions): MechanismSettings | undefined
   const { config, listener, name, jaasFile, reject, warnings } = options
   const lifetimeMs = listenerValues(config, { listener, mechanism: name })['connections.max.reauth.ms']
   rejectCustomHandler(options)
-  // The unprefixed sasl.jaas.config is for clients. As in Kafka, a listener and mechanism prefix is required.
+  // The unprefixed sasl.jaas.config is for clients. As in Kafka, brokers require a prefix that names the listener and
+  // the mechanism.
   const key = scopedName({ listener, mechanism: name }, 'sasl.jaas.config')
   const section = jaasFile.get(`${listener.toLowerCase()}.KafkaServer`) ?? jaasFile.get('KafkaServer')
   const ofFile = section?.find(({ loginModule }) => loginModule === loginModules[name])
@@ -126,12 +127,12 @@ function readMechanism(options: MechanismOptions): MechanismSettings | undefined
   return { name, lifetimeMs, accounts, own }
 }
 
-/** Kafka's token validator class, under its current and former names. */
+/** The current and former names of Kafka's token validator class. */
 const tokenHandlers = ['', 'secured.'].map(
   (subpackage) => `org.apache.kafka.common.security.oauthbearer.${subpackage}OAuthBearerValidatorCallbackHandler`
 )
 
-/** Rejects a custom class for checking passwords or tokens. Ignoring the class could admit users that it rejects. */
+/** Rejects a custom class for checking passwords or tokens, because ignoring it could let in unauthorized users. */
 function rejectCustomHandler({ config, listener, name, reject }: MechanismOptions): void {
   const key = nameInForce(config, { listener, mechanism: name }, 'sasl.server.callback.handler.class')
   if (key === undefined) return

@@ -39,7 +39,8 @@ export function readTokenSettings(options: {
   )
   const issuer = values['sasl.oauthbearer.expected.issuer'] || undefined
   const [audience] = values['sasl.oauthbearer.expected.audience']
-  // As in Kafka 4.4 and later, a config must opt out explicitly to omit the issuer or audience (CVE-2026-110952).
+  // As in Kafka 4.4 and later, the issuer and audience are required unless the config explicitly opts out
+  // (CVE-2026-110952).
   for (const [what, expected, claim] of [
     ['issuer', issuer, 'iss'],
     ['audience', audience, 'aud']

@@ -14,11 +14,11 @@ const UNCOMPRESSED_FLAG = 0x80000000
 /** The maximum expansion ratio of a block. A block needs one byte for every 255 bytes of match length. */
 const RATIO_MAX = 255
 
-/** Magic number, version 1 with independent blocks and no checksums, 64 KiB blocks, and the descriptor checksum. */
+/** The frame header: magic number, flags (version 1, independent blocks, no checksums), 64 KiB blocks, checksum. */
 const FRAME_HEADER = Buffer.from([0x04, 0x22, 0x4d, 0x18, 0x60, 0x40, 0x82])
 const END_MARK = Buffer.alloc(4)
 
-/** As in Kafka, the default level uses the fast algorithm. Other levels search for matches. Higher is more thorough. */
+/** As in Kafka, the default level uses the fast algorithm. For all other levels, higher means a deeper match search. */
 const LEVEL_DEFAULT = 9
 
 export function lz4Compress(data: Uint8Array, level = LEVEL_DEFAULT): Buffer {
@@ -98,8 +98,8 @@ function append(output: Output, block: Buffer): void {
 }
 
 /**
- * The library needs the output size up front and allocates that much. We pass the smallest of three bounds: the frame's
- * block limit, the block's maximum expansion, and the remaining budget.
+ * The library needs the output size up front and allocates a buffer of that size. Pass the smallest of three bounds:
+ * the frame's block limit, the block's maximum expansion, and the remaining budget.
  */
 function decompressBlock(block: Buffer, header: FrameHeader, output: Output): Buffer {
   const blockBytesMax = Math.min(header.blockBytesMax, block.length * RATIO_MAX)

@@ -3,7 +3,8 @@ import { corrupt, tooLarge } from './faults.ts'
 
 /**
  * Java producers write snappy-java framing: this header, two version fields (both 1), and then blocks with an int32
- * length prefix. Other clients (librdkafka) write a single raw block. We write the framing, which all readers support.
+ * length prefix. Other clients, such as librdkafka, write a single raw block. Gregor writes the framed format, which
+ * all readers support.
  */
 const JAVA_MAGIC = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00])
 const JAVA_HEADER = Buffer.concat([JAVA_MAGIC, Buffer.from([0, 0, 0, 1, 0, 0, 0, 1])])
@@ -40,7 +41,7 @@ function decompressFramed(data: Buffer, bytesMax: number): Buffer {
   return blocks.length === 1 ? blocks[0]! : Buffer.concat(blocks)
 }
 
-/** A raw block starts with its uncompressed length. The library allocates that much, so check it first. */
+/** A raw block starts with its uncompressed length. Check the length before the library allocates that many bytes. */
 function decompressBlock(block: Buffer, bytesLeft: number, bytesMax: number): Buffer {
   if (uncompressedLength(block) > bytesLeft) throw tooLarge('snappy', bytesMax)
   try {

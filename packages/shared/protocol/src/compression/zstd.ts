@@ -60,7 +60,7 @@ export function zstdDecompress(data: Buffer, bytesMax: number): Buffer {
 interface Bounds {
   /** The size of the buffer for the decompressed content. */
   readonly capacity: number
-  /** Whether the buffer's capacity is less than the frame might need. */
+  /** True if the buffer may be too small for the frame's content. */
   readonly cut: boolean
   readonly bytesMax: number
 }

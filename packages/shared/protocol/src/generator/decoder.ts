@@ -84,7 +84,7 @@ function decodeScalar(
   return compactible ? pick(plan, struct, field, compact, plain) : plain
 }
 
-/** Selects the compact or the classic form. If possible, the choice is made at generation time. */
+/** Selects the compact or the classic encoding. If possible, this happens at code generation time. */
 function pick(plan: MessagePlan, struct: PlannedStruct, field: PlannedField, compact: string, plain: string): string {
   const ofStruct = flexibility(plan.flexibleFrom, struct.reach)
   const settled = ofStruct === 'sometimes' ? flexibility(plan.flexibleFrom, field.presence) : ofStruct

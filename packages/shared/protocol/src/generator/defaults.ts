@@ -57,7 +57,7 @@ export function differsFromDefault(plan: MessagePlan, field: PlannedField, varia
   return comparesNull ? `(${variable} === null || ${test})` : test
 }
 
-/** Returns the structs that are used as field defaults, and their child structs. Each needs a generated default. */
+/** Returns the structs that need a generated default value: those used as field defaults, and their child structs. */
 export function defaultedStructs(plan: MessagePlan): PlannedStruct[] {
   const found = new Set<PlannedStruct>()
   const visit = (struct: PlannedStruct): void => {

@@ -134,7 +134,7 @@ function planField(field: Field, path: string, presence: VersionRange, reach: Ve
 
 /**
  * A field is optional in encoder input if it is tagged, has its own default, is the throttle time, or exists only in
- * some versions. The last rule does not apply to an ignorable field that exists in the newest version.
+ * some versions. As an exception to the last case, an ignorable field that exists in the newest version is required.
  */
 function isOptional(field: Field, presence: VersionRange, reach: VersionRange): boolean {
   const { tag, default: fallback, ignorable } = field.options

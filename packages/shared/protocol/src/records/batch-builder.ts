@@ -6,8 +6,8 @@ import { putVarint, varintBytes } from './varint.ts'
 const FIRST_BYTES = 1024
 
 /**
- * Builds a record batch one record at a time. It encodes each record immediately and keeps no object for it. This suits
- * callers that collect many small records.
+ * Builds a record batch one record at a time. Each record is encoded immediately rather than kept as an object, which
+ * is efficient for many small records.
  */
 export class BatchBuilder {
   #buffer: Buffer

@@ -4,7 +4,7 @@ import { ATTRIBUTE, BATCH, BATCH_HEADER_BYTES, BATCH_OVERHEAD_BYTES } from './la
 
 /**
  * These functions read a batch's fields in place. `at` is the start of the batch, and 61 bytes must be available. An
- * int64 beyond 2^53 is rounded, but `validateProduceBatch` keeps batches with such values out of the log.
+ * int64 beyond 2^53 is rounded, but `validateProduceBatch` rejects batches that contain such values.
  */
 export const baseOffsetOf = (buffer: Buffer, at = 0): number => readInt64(buffer, at + BATCH.BASE_OFFSET)
 export const leaderEpochOf = (buffer: Buffer, at = 0): number => buffer.readInt32BE(at + BATCH.LEADER_EPOCH)
@@ -88,7 +88,7 @@ export const hasValidCrc = (buffer: Buffer, at = 0): boolean => computeCrc(buffe
 
 /**
  * Computes the CRC-32C of consecutive complete batches. `before` is the checksum of the preceding bytes. For a large
- * batch, this function uses the stored CRC and does not read the records, so that CRC must be valid.
+ * batch, the stored CRC is used instead of reading the records, so the stored CRC must be valid.
  */
 export function crcOfBatches(batches: Buffer, before = 0): number {
   let crc = before
@@ -106,17 +106,17 @@ export function crcOfBatches(batches: Buffer, before = 0): number {
   return crc32cOfRange(batches, covered, batches.length, crc)
 }
 
-/** Sets the base offset; the CRC does not cover it. */
+/** Sets the base offset, which is not covered by the CRC. */
 export function setBaseOffset(buffer: Buffer, at: number, offset: number): void {
   writeInt64(buffer, at + BATCH.BASE_OFFSET, offset)
 }
 
-/** Sets the partition leader epoch; the CRC does not cover it. */
+/** Sets the partition leader epoch, which is not covered by the CRC. */
 export function setLeaderEpoch(buffer: Buffer, at: number, epoch: number): void {
   buffer.writeInt32BE(epoch, at + BATCH.LEADER_EPOCH)
 }
 
-/** Gives all records the append time as their timestamp (message.timestamp.type=LogAppendTime). Updates the CRC. */
+/** Sets the timestamp of all records to the append time (message.timestamp.type=LogAppendTime) and updates the CRC. */
 export function setLogAppendTime(buffer: Buffer, at: number, timestamp: number): void {
   buffer.writeInt16BE(attributesOf(buffer, at) | ATTRIBUTE.LOG_APPEND_TIME, at + BATCH.ATTRIBUTES)
   writeInt64(buffer, at + BATCH.MAX_TIMESTAMP, timestamp)

@@ -1,9 +1,9 @@
-/** Group members that represent HTTP workers have this client id prefix. A worker can outlive its member's session. */
+/** The client id prefix of group members that represent HTTP workers. A worker can outlive the member's session. */
 export const HTTP_MEMBER_CLIENT_PREFIX = 'http-via-broker-'
 
 /** The maximum length of a time header. Its value is either milliseconds or an ISO 8601 time with a time zone. */
 const TIME_BYTES_MAX = 40
-/** These numbers are rejected because they look like seconds (years 2001 to 5138). As ms, they would predate 1974. */
+/** Timestamps in this range are rejected as probable seconds (years 2001 to 5138). In ms, they would predate 1974. */
 const SECONDS = { min: 1e9, max: 1e11 }
 
 /** Parses a `deliver-at` or `expires-at` header into milliseconds since 1970. Returns NaN if it is invalid. */

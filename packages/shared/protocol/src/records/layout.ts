@@ -30,7 +30,7 @@ export const RECORD_BYTES_MIN = 7
 
 export const MAGIC_V2 = 2
 
-/** The attribute bits. The lowest three hold the compression codec. */
+/** The attribute bits. The lowest three bits hold the compression codec. */
 export const ATTRIBUTE = {
   COMPRESSION_MASK: 0x07,
   LOG_APPEND_TIME: 0x08,

@@ -16,11 +16,11 @@ export interface BatchCompression {
   readonly level: number | undefined
 }
 
-/** The processing to apply to a client's batch before it is appended. */
+/** The rules that are applied to a client's batch before it is appended. */
 export interface BatchRules extends RecordRules {
   /**
-   * The compression with which the batch is stored. A batch that already uses this codec is left unchanged, regardless
-   * of its level. If undefined, the batch is stored as received.
+   * The compression to use when storing the batch. A batch that already uses this codec is left unchanged, regardless
+   * of its compression level. If undefined, the batch is stored as received.
    */
   readonly compression: BatchCompression | undefined
 }

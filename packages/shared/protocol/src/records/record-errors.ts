@@ -3,7 +3,7 @@ import type { RecordError, RecordsFault } from './validate.ts'
 
 /** The rules that a leader checks for each record, in addition to its checks of the batch header. */
 export interface RecordRules {
-  /** True for a compacted topic, in which a keyless record would be acknowledged and then lost during compaction. */
+  /** True if the topic is compacted. Keys are then required, because compaction would discard a record without one. */
   readonly needsKeys: boolean
   /** How far a producer's timestamps may differ from the broker's clock. Undefined with LogAppendTime. */
   readonly timestamps: TimestampRules | undefined
@@ -17,7 +17,7 @@ interface TimestampRules {
   readonly afterMaxMs: number
 }
 
-/** The maximum number of records that are listed individually. The error message gives the total count. */
+/** The maximum number of invalid records that are listed individually. The error message gives the total count. */
 const NAMED_MAX = 1000
 
 const NO_TIMESTAMP = -1

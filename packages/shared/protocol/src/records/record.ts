@@ -19,6 +19,6 @@ export interface NewRecord {
   readonly headers?: readonly { readonly key: string; readonly value: Uint8Array | null }[]
   /** Milliseconds since 1970. */
   readonly timestamp: number
-  /** The offset relative to the base offset. Defaults to the record's index in the batch. Must be ascending. */
+  /** The offset relative to the base offset. Defaults to the record's index in the batch. Deltas must be ascending. */
   readonly offsetDelta?: number
 }

@@ -41,7 +41,7 @@ export function skimRecord(reader: Reader, headersMax = Infinity): SkimmedRecord
   return { start, end, timestampDelta, offsetDelta, keyStart, keyBytes, valueStart, valueBytes }
 }
 
-/** The value of the last header with this name, or undefined. `records` is the buffer that was skimmed. */
+/** Returns the value of the last header with this name, if any. `records` is the buffer that contains the record. */
 export function headerOf(records: Buffer, record: SkimmedRecord, name: Buffer): Buffer | null | undefined {
   const start = record.valueStart + Math.max(record.valueBytes, 0)
   if (record.end - start < name.length) return undefined

@@ -17,7 +17,7 @@ import { ATTRIBUTE, BATCH_HEADER_BYTES, BATCH_OVERHEAD_BYTES, MAGIC_V2, RECORD_B
 export interface ProduceLimits {
   /** The topic's max.message.bytes, which limits the size of one batch. */
   readonly batchBytesMax: number
-  /** The version of the Produce request. Defaults to the newest. zstd is allowed from version 7 on (KIP-110). */
+  /** The version of the Produce request. Defaults to the latest version. zstd requires version 7 or later (KIP-110). */
   readonly apiVersion?: number
 }
 

@@ -22,8 +22,8 @@ export function scramMechanismOf(code: number): ScramMechanism | undefined {
 export const scramIterations = { min: 4096, max: 16_384, default: 4096 } as const
 
 /**
- * The keys that a server stores instead of a password. They are enough to verify the password, but not to log in
- * elsewhere (RFC 5802, 3).
+ * The keys that a server stores instead of a password. They can be used to verify the password, but not to log in to
+ * another server (RFC 5802, 3).
  */
 export interface ScramKeys {
   readonly storedKey: Buffer
@@ -37,7 +37,9 @@ export interface ScramCredential extends ScramKeys {
 
 export const SALT_RANDOM_BYTES = 17
 
-/** Formats a salt as digits and letters, as Kafka's tools do. The salt then does not reveal which tool created it. */
+/**
+ * Formats a salt as digits and letters, as Kafka's tools do, so that the salt does not reveal which tool created it.
+ */
 export function scramSalt(random: Uint8Array): Buffer {
   const number = BigInt(`0x${Buffer.from(random).toString('hex')}`)
   return Buffer.from(BigInt.asUintN(130, number).toString(36))

@@ -32,14 +32,14 @@ export interface FieldOptions {
   readonly tag?: number
   /** The value in versions that lack this field. Defaults to 0, false, '', [] or a struct with default values. */
   readonly default?: number | boolean | string | null
-  /** If true, the encoder silently drops the field in versions that lack it. Otherwise the encoder throws. */
+  /** If true, the encoder silently drops the field in versions that do not have it, instead of throwing. */
   readonly ignorable?: boolean
   /** Keeps the classic encoding even in flexible versions. The request header's client id needs this (KIP-511). */
   readonly flexible?: 'none'
   /**
-   * Marks an array that is often identical across thousands of elements. If the array is the same object as in the
-   * previous element, the encoder copies the bytes instead of encoding them again. If the bytes are the same, the
-   * decoder reuses the previous array.
+   * Marks an array field whose value is often the same in thousands of consecutive elements. If the array is the same
+   * object as in the previous element, the encoder copies the bytes instead of encoding the array again. If the bytes
+   * are the same, the decoder reuses the previous array.
    */
   readonly repeats?: true
 }

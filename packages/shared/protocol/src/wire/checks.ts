@@ -13,7 +13,7 @@ export function notInVersion(field: string, version: number): never {
   throw new ProtocolError(ErrorCode.UNSUPPORTED_VERSION, `${field} cannot be sent in version ${version}`)
 }
 
-/** Throws an error for a null field in a version that does not allow null. */
+/** Throws an error because a field is null in a version in which it is not nullable. */
 export function nullNotAllowed(field: string, version: number): never {
   throw malformed(`${field} must not be null in version ${version}`)
 }

@@ -1,4 +1,4 @@
-/** Clients send 2^63 - 1 for "none" or "all". The codec represents it as the nearest double, 2^63. */
+/** Clients send 2^63 - 1 to mean "none" or "all". The codec represents this value as the nearest double, 2^63. */
 export const INT64_MAX = 2 ** 63
 
 /** The codec represents -2^63 exactly. */

@@ -7,5 +7,5 @@ export const ARRAY_ELEMENTS_MAX = 1_000_000
 /** The maximum number of tagged fields in one struct or header (KIP-482). */
 export const TAGGED_FIELDS_MAX = 10_000
 
-/** The total element limit for a message. Without it, nested arrays could multiply the per-array limit. */
+/** The maximum total number of array elements in a message. A per-array limit alone would not bound nested arrays. */
 export const MESSAGE_ELEMENTS_MAX = 1_000_000

@@ -20,7 +20,7 @@ export class Reader {
   readonly end: number
   position: number
   private elementsLeft: number
-  /** The most recent repeatable array, and the position of its bytes. */
+  /** The most recent array from a field marked `repeats`, and the position of its bytes. */
   private repeatable: unknown
   private repeatableStart = 0
   private repeatableEnd = 0
@@ -137,7 +137,7 @@ export class Reader {
     return length === -1 ? null : this.view(length)
   }
 
-  /** Reads the count of an array whose elements take at least `elementBytesMin` bytes each. */
+  /** Reads the length of an array in which each element occupies at least `elementBytesMin` bytes. */
   arrayCount(elementBytesMin: number): number {
     return this.count(this.length(this.int32(), 'array'), elementBytesMin)
   }

@@ -15,16 +15,16 @@ interface Reference {
 }
 
 /**
- * Encodes one message into a growable buffer. Large records are referenced instead of copied. `chunks` returns the
- * small fields interleaved with those records, ready for one vectored write. Referenced buffers must not change until
- * they are written.
+ * Encodes one message into a growable buffer. Large record sets are referenced instead of copied. `chunks` returns the
+ * encoded fields interleaved with those record sets, ready for a single vectored write. Referenced buffers must not
+ * change until they are written.
  */
 export class Writer {
   private buffer: Buffer
   private position = 0
   private references: Reference[] = []
   private referencedBytes = 0
-  /** The most recent repeatable array, and the position of its bytes. */
+  /** The most recent array from a field marked `repeats`, and the position of its bytes. */
   private repeatable: object | null = null
   private repeatableStart = 0
   private repeatableEnd = 0
@@ -226,7 +226,9 @@ export class Writer {
     return true
   }
 
-  /** Returns the start position of a repeatable array. The array must not contain referenced records. */
+  /**
+   * Returns the start position of an array whose encoding may be reused. The array must not contain referenced records.
+   */
   beginRepeatable(): number {
     return this.position
   }
@@ -243,7 +245,7 @@ export class Writer {
     return this.position
   }
 
-  /** Inserts the size before the tagged field that started at `start`. */
+  /** Inserts the size in front of the tagged field that begins at `start`. */
   finishTaggedField(start: number): void {
     const size = this.position - start
     this.uvarint(size)

@@ -25,7 +25,7 @@ function samples(key: number, version: number, count: number): Buffer[] {
   })
 }
 
-/** Decodes a request. A ProtocolError is returned, and any other exception fails the test. */
+/** Decodes a request and returns the ProtocolError, if any. Any other exception fails the test. */
 function attempt(api: AnyApi, bytes: Buffer, version: number): ProtocolError | undefined {
   try {
     api.decodeRequest(new Reader(bytes), version)
@@ -43,7 +43,7 @@ describe.each(API_KEYS)('$name', ({ key, versions }) => {
     for (let version = versions.min; version <= versions.max; version++) {
       for (const bytes of samples(key, version, 2)) {
         const lengths = Array.from(bytes.keys())
-        // Use a single expectation, because each jest expectation takes longer than the decoding itself.
+        // Use a single expectation, because a Jest expectation takes longer than the decoding that it checks.
         const taken = lengths.filter((length) => attempt(api, bytes.subarray(0, length), version) === undefined)
         expect({ version, taken }).toEqual({ version, taken: [] })
       }

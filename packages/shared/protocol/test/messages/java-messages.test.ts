@@ -6,8 +6,8 @@ import { Writer } from '../../src/wire/writer.ts'
 import { type AnyApi, loadApis } from '../support/codecs.ts'
 
 /**
- * Messages with random field values, written by the classes of kafka-clients 4.4.0. There is one message for each kind,
- * key and version. The columns are key, kind, version and base64 bytes.
+ * Messages with random field values, serialized by kafka-clients 4.4.0. There is one message for each combination of
+ * kind, key and version. The columns are key, kind, version and base64 bytes.
  */
 interface JavaMessage {
   readonly key: number

@@ -5,7 +5,8 @@ import type { ReferenceField, ReferenceMessage } from './reference.ts'
 
 /**
  * The field properties on which the two schemas must agree. Each schema is converted to this form for comparison.
- * Version ranges such as '3-7' are clipped to the message's versions, because other versions are meaningless.
+ * Version ranges such as '3-7' are clipped to the message's versions, because versions outside that range do not
+ * matter.
  */
 export interface FieldFacts {
   readonly name: string
@@ -56,7 +57,7 @@ function typeName(type: FieldType): string {
   return type.kind === 'struct' ? type.struct.name : type.scalar
 }
 
-/** Extracts the facts from the reference. Omits fields that exist only in other versions. */
+/** Extracts the field properties from Kafka's reference schema. Omits fields that exist only in other versions. */
 export function referenceFacts(
   fields: readonly ReferenceField[],
   message: ReferenceMessage,

@@ -6,8 +6,8 @@ import { ownFacts, referenceFacts } from './facts.ts'
 import { readReference, type ReferenceMessage } from './reference.ts'
 
 /**
- * Compares every schema with Kafka's. Kafka's schemas must first be unpacked into the directory named by
- * GREGOR_KAFKA_MESSAGES. `npm test -- schemas` runs this file. Plain `npm test` skips it, because it depends on more
+ * Compares every schema with Kafka's version of it. Before running this file with `npm test -- schemas`, unpack Kafka's
+ * schemas into the directory named by GREGOR_KAFKA_MESSAGES. Plain `npm test` skips the file, because it needs more
  * than just Node.
  */
 let reference: Map<string, ReferenceMessage>
@@ -18,7 +18,7 @@ beforeAll(() => {
   reference = readReference(directory)
 })
 
-/** The keys from 52 to 82 that Kafka's brokers and controllers use internally. Gregor uses gRPC instead. */
+/** The API keys between 52 and 82 that Kafka's brokers and controllers use internally. Gregor uses gRPC instead. */
 const INTERNAL_KEYS = [52, 53, 54, 56, 58, 59, 62, 63, 67, 70, 73, 82]
 
 function expectSame(name: string, own: { versions: string; flexible: string; fields: readonly Field[] }): void {

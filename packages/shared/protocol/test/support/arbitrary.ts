@@ -4,7 +4,7 @@ import { INT64_MAX, INT64_MIN } from '../../src/wire/int64.ts'
 import type { Field, ScalarType, Struct } from '../../src/schema/schema.ts'
 import { parseVersions, type Versions } from '../../src/schema/versions.ts'
 
-/** Generates messages for one version. It uses the schema itself, not the generated code. */
+/** Generates messages for one version from the schema itself, without using the generated code. */
 export function messageArbitrary(fields: readonly Field[], version: number): fc.Arbitrary<Record<string, unknown>> {
   return fc.record(Object.fromEntries(fields.map((field) => [field.name, fieldArbitrary(field, version)])))
 }

@@ -15,8 +15,8 @@ export function namedBranch({ branches }: UnionType, json: Json): { index: numbe
 
 /** Returns the order in which to try branches for an unwrapped value. Lossless branches come first. */
 export function branchOrder({ branches }: UnionType, json: Json): number[] {
-  // For a string, try the `bytes` and `fixed` branches last. They can hold only some strings, so the chosen branch
-  // would otherwise depend on the string's characters.
+  // For a string, try the `bytes` and `fixed` branches last. They can hold only some strings, so trying them first
+  // would make the choice of branch depend on the string's characters.
   const isText = typeof json === 'string' && branches.some(({ kind }) => kind === 'string')
   const ranks = branches.map((branch) =>
     isText && (branch.kind === 'bytes' || branch.kind === 'fixed') ? 3 : rankOf(branch, json)
@@ -34,9 +34,9 @@ function rankOf(type: AvroType, json: Json): number {
 }
 
 /**
- * Whether an unwrapped value that matches `chosen` could equally be intended for `other`. Two records, enums or fixed
- * types are ambiguous, because they may differ only by name. An int and a long are not ambiguous, because both hold the
- * same number. For records, this function compares only the keys, to avoid most trial encodings.
+ * Whether an unwrapped value that matches `chosen` could just as well be intended for `other`. Two records, two enums
+ * or two fixed types are ambiguous, because they may differ only by name. An int and a long are not ambiguous, because
+ * both represent the same number. For records, only the keys are compared, which avoids most trial encodings.
  */
 export function isAmbiguousWith(chosen: AvroType, other: AvroType, json: Json): boolean {
   if (!('name' in chosen) || other === chosen || other.kind !== chosen.kind) return false

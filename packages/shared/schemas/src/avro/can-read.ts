@@ -47,7 +47,7 @@ class Resolution {
 
   #union(reader: UnionType, writer: AvroType, path: string): readonly Finding[] {
     const { readerName, writerName, readerIsNew } = this.#comparison
-    // Readers prefer the branch with the same name, even if another branch would also match.
+    // The reader prefers the branch that has the same name as the writer's type, even if another branch matches.
     const same = reader.branches.find((branch) => branch.kind === writer.kind && nameOf(branch) === nameOf(writer))
     const candidates = same === undefined ? reader.branches.filter((branch) => matches(branch, writer)) : [same]
     const results = candidates.map((branch) => this.read(branch, writer, path))

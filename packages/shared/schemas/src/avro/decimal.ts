@@ -26,7 +26,7 @@ const BYTES_MAX = 512
 /** The number of digits that are preserved when a JSON parser uses doubles. */
 const DOUBLE_DIGITS = 15
 
-/** Returns undefined if the type is not a decimal or, as the specification requires, if its attributes are invalid. */
+/** Returns undefined if the type is not a decimal. As the spec requires, invalid decimals are treated the same way. */
 export function decimalOf(type: AvroType): DecimalType | undefined {
   if (type.kind !== 'bytes' && type.kind !== 'fixed') return undefined
   const { properties } = type
@@ -50,7 +50,7 @@ export function printDecimal(type: DecimalType, bytes: Buffer): string | undefin
 
 /**
  * Encodes a JSON value. On failure, returns a sentence fragment that explains what to send instead. Avro's JSON
- * encoding writes the bytes as a string, so a short string such as "1.5" is rejected as ambiguous.
+ * encoding represents the bytes as a string, so a short string such as "1.5" is rejected as ambiguous.
  */
 export function decimalBytes(type: DecimalType, json: Json, isStandardJson: boolean): Result<Buffer, string> {
   const text = json instanceof JsonNumber ? json.text : typeof json === 'string' ? json : ''
@@ -79,7 +79,8 @@ const typedForms = [
 
 /** Whether the string is more likely to be a number than raw bytes. */
 function looksTyped(text: string, isStandardJson: boolean): boolean {
-  // In Avro's JSON encoding, common amounts look like one or two digits: 0.50 is "2", and 123.45 is "09".
+  // In Avro's JSON encoding, the bytes of common amounts look like one or two digits. For example, 0.50 is encoded as
+  // "2" and 123.45 as "09".
   if (isStandardJson ? text.length <= 2 : /^0\d$/.test(text)) return false
   return typedForms.some((form) => form.test(text))
 }

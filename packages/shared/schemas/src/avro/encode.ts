@@ -21,11 +21,13 @@ import { type AvroType, DEPTH_MAX, nameOf, type RecordType, type UnionType } fro
 const NOT_FINITE: readonly Json[] = ['NaN', 'Infinity', '-Infinity']
 const TOO_MANY_STEPS = 'The data is too large once defaults are filled in, or matches too many union branches.'
 
-/** Why a value does not match. Mismatches are common in unions, so they are never thrown and are formatted lazily. */
+/** The reason why a value does not match. Unions cause many mismatches, so they are formatted lazily and not thrown. */
 interface Mismatch {
   readonly path: readonly (string | number)[]
   readonly reason: () => string
-  /** Set if the value has the right JSON type. The reason is then more helpful than a list of expected types. */
+  /**
+   * Set if the value has the correct JSON type. In that case, the reason is more helpful than a list of expected types.
+   */
   readonly isSpecific?: true
 }
 
@@ -57,7 +59,9 @@ export function fitsAsDefault(type: AvroType, json: Json): boolean {
 class Encoder {
   readonly output = new ByteWriter()
   readonly #budget = new Budget(JSON_LENGTH_MAX, TOO_MANY_STEPS)
-  /** True while a default is being encoded. Defaults have no union wrappers and may contain unknown keys. */
+  /**
+   * True while a default value is being encoded. Default values have no union wrappers and may contain unknown keys.
+   */
   #inDefault = false
   readonly #isStandardJson: boolean
 

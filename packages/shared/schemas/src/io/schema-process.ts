@@ -25,7 +25,7 @@ const LIMITS: WorkerLimits = { deadlineMs: 10_000, waitMs: 20_000, idleMs: 30_00
 const workerFile = (): URL =>
   new URL(`./schema-worker.${import.meta.url.endsWith('.cjs') ? 'cjs' : 'js'}`, import.meta.url)
 
-/** Runs all schema work in an on-demand child process, so that no schema can stall or crash the broker. */
+/** Runs schema operations in a lazily started child process, so that no schema can stall or crash the broker. */
 export class SchemaProcess implements SchemaService {
   readonly #worker: BoundedWorker<SchemaTask>
 

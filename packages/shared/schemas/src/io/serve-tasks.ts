@@ -8,7 +8,7 @@ const WATCHDOG = `
     try { process.kill(require('node:worker_threads').workerData, 0) } catch { process.kill(process.pid, 'SIGKILL') }
   }, 500)`
 
-/** Implements `BoundedWorker` in the child process. An unexpected error fails only the current task. */
+/** The child-process side of `BoundedWorker`. An unexpected error fails only the current task. */
 export function serveTasks(work: (task: never) => unknown): void {
   const reply = (message: Reply) => process.send!(message)
   new Worker(WATCHDOG, { eval: true, workerData: process.ppid }).unref()

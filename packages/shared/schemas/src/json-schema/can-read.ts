@@ -22,8 +22,8 @@ const rules = [
 const shapesOfKinds = new Map(kinds.map((kind) => [kind, { path: '', kinds: [kind] }]))
 
 /**
- * Tries to prove that the reader accepts every value that the writer allows. Reports where the proof fails. As in other
- * registries, it is legal to add overlapping branches to a `oneOf`, and `format` is only an annotation.
+ * Tries to prove that the reader accepts every value that the writer allows, and reports where the proof fails. As in
+ * other registries, overlapping branches may be added to a `oneOf`, and `format` is treated as an annotation.
  */
 export function canReadJson(reader: JsonSchema, writer: JsonSchema, comparison: Comparison): readonly Finding[] {
   return new Inclusion(comparison).walk.read(reader.root, [writer.root])
@@ -79,7 +79,7 @@ class Inclusion {
     )
   }
 
-  /** Most schema versions keep their branches in the same order. That makes it unnecessary to compare every pair. */
+  /** Most schema versions keep their branches in the same order, in which case not every pair has to be compared. */
   #matchesInOrder(branches: readonly Shape[], { choice }: Shape): boolean {
     if (choice === undefined || choice.branches.length > branches.length) return false
     return choice.branches.every((branch, index) => this.walk.read(branches[index]!, [branch]).length === 0)

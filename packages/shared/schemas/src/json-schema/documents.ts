@@ -7,7 +7,7 @@ import type { ResolvedReference } from '../types.ts'
 const BASE = 'schema:/'
 /** These keywords contain data, in which `$id` has no special meaning. */
 const DATA_KEYWORDS = new Set(['enum', 'const', 'default', 'examples'])
-/** The objects under these keywords have names as their keys, not keywords. */
+/** In the objects under these keywords, the keys are user-defined names rather than keywords. */
 const NAMING_KEYWORDS = new Set(['properties', 'patternProperties', 'definitions', '$defs'])
 
 interface Scope {

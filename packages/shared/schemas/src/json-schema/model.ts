@@ -50,7 +50,7 @@ export interface Shape extends Partial<Record<LimitKeyword, JsonNumber>>, Partia
   dependentSchemas?: ReadonlyMap<string, Shape>
   ref?: Shape
   allOf?: readonly Shape[]
-  /** A shape with a choice has no other keywords. It is placed in the `allOf` of the shape that declared the choice. */
+  /** A shape that has a choice has no other keywords. It is added to the `allOf` of the declaring shape. */
   choice?: { readonly keyword: 'anyOf' | 'oneOf'; readonly branches: readonly Shape[] }
 }
 

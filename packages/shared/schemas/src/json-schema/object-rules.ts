@@ -37,7 +37,8 @@ function readDeclared(reader: Shape, writers: readonly Shape[], walk: Walk): Fin
     const given = writtenProperty(writers, name)
     const findings = expected.flatMap((shape) => walk.read(shape, given))
     if (findings.length === 0 || (inReader && inWriter)) return findings
-    // A branch of the writer may still declare the property, so check it again after splitting the writer into cases.
+    // One of the writer's branches may still declare the property, so check again after splitting the writer into
+    // cases.
     if (walk.policy === 'LENIENT' && !(inReader && writers.some(({ choice }) => choice))) return []
     if (inReader) return [unknownToOpenWriter(reader, name, walk)]
     return expected.some(allowsNothing) ? [unknownToClosedReader(reader, name, walk)] : findings

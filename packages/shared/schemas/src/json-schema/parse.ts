@@ -50,7 +50,8 @@ class Parser {
 
   parse(json: Json): Shape {
     const root = this.#shape({ json, path: '#' })
-    // The loop also visits the shapes that it adds, so a long chain of references cannot overflow the stack.
+    // Shapes that are added during the loop are visited too. This avoids recursion, so a long chain of references
+    // cannot overflow the stack.
     for (const [keywords, shape] of this.#shapes) this.#fill(shape, keywords)
     return root
   }

@@ -25,7 +25,7 @@ const bounds: readonly Bound[] = [
   { kinds: ['object'], sign: 1, inclusive: 'maxProperties' }
 ]
 
-/** The kinds with a small fixed set of values, and the keys of those values. */
+/** The kinds that have only a few possible values, mapped to the keys of those values. */
 const fewValues: Partial<Record<Kind, readonly string[]>> = { null: ['null'], boolean: ['true', 'false'] }
 
 export function readKinds(reader: Shape, written: Written, walk: Walk): Finding[] {

@@ -14,7 +14,8 @@ const regExp = Object.assign(
 export function compileValidator(root: Shape): (json: Json) => void {
   const ajv = new Ajv2020({
     strict: false,
-    // Without this option, the generated code nests once per property, and wide objects overflow the stack.
+    // Without this option, the generated code is nested one level deeper for each property, so an object with many
+    // properties overflows the stack.
     allErrors: true,
     meta: false,
     validateSchema: false,
@@ -30,7 +31,7 @@ export function compileValidator(root: Shape): (json: Json) => void {
   }
 }
 
-/** Converts the schema to a single draft 2020-12 document, so that ajv and the compatibility check agree on it. */
+/** Converts the schema to one draft 2020-12 document, so that ajv and the compatibility check read it the same way. */
 function toDraft2020(root: Shape): object {
   const targets = new Map([[root, 0]])
   const refer = (target: Shape): string => {

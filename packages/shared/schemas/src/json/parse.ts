@@ -11,7 +11,7 @@ const QUOTE = 0x22
 const BACKSLASH = 0x5c
 const SPACE = 0x20
 
-/** Parses JSON, preserving key order and number precision. An error describes the problem and its position. */
+/** Parses JSON, preserving key order and number precision. On failure, the error gives the problem and its position. */
 export function parseJson(text: string, depthMax = DEPTH_MAX): Result<Json, string> {
   try {
     return ok(new Parser(text, depthMax).document())

@@ -20,7 +20,7 @@ export type Json = null | boolean | string | JsonNumber | readonly Json[] | Json
 export const isJsonObject = (json: Json | undefined): json is JsonObject => json instanceof Map
 export const isJsonArray = (json: Json | undefined): json is readonly Json[] => Array.isArray(json)
 
-/** Returns the exact value of an integer, even if written as `1.0` or `1e3`. Returns undefined above 40 digits. */
+/** Returns the exact value of an integer, even in the form `1.0` or `1e3`, or undefined if it has over 40 digits. */
 export function integerOf(json: Json | undefined): bigint | undefined {
   if (!(json instanceof JsonNumber)) return undefined
   if (/^-?\d{1,40}$/.test(json.text)) return BigInt(json.text)

@@ -27,7 +27,7 @@ const bundled = new Map<string, unknown>([
 ])
 const loaded = new Map<string, ProtoFile>()
 
-/** Returns a file that can be imported without a reference. Callers must not modify the result. */
+/** Returns a built-in file, which a schema can import without declaring a reference. Callers must not modify it. */
 export function builtInFile(path: string): ProtoFile | undefined {
   const file = loaded.get(path) ?? load(path)
   if (file !== undefined) loaded.set(path, file)

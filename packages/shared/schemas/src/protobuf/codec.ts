@@ -43,7 +43,7 @@ export function protoCodec(schema: ProtoSchema): Codec {
 function compile({ file, imported, symbols }: ProtoSchema): Root {
   const seen = new Set<string>()
   const files = [file, ...imported.toReversed()].map((one) => {
-    // Two files may define the same type, which protobufjs rejects.
+    // Keep only the first definition. Two files may define the same type, and protobufjs rejects duplicates.
     const isFirst = ({ name }: Declaration) => seen.size < seen.add(fullName(one.package, name)).size
     const own = { ...one, messages: one.messages.filter(isFirst), enums: one.enums.filter(isFirst), services: [] }
     return descriptors.FileDescriptorProto.decode(encodeDescriptor(toDescriptor(own, symbols)))

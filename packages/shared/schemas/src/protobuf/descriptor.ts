@@ -67,7 +67,7 @@ export interface MethodDescriptor extends Described {
 
 let cachedType: protobufjs.Type | undefined
 
-/** Returns a FileDescriptorProto type that leaves options as bytes. Only the schema knows its custom option types. */
+/** Returns a FileDescriptorProto type that does not decode options, because their types may depend on the schema. */
 function fileType(): protobufjs.Type {
   const optionsAsBytes = (key: string, value: unknown) =>
     key === 'type' && typeof value === 'string' && value.endsWith('Options') ? 'bytes' : value
@@ -81,7 +81,7 @@ export function decodeDescriptor(bytes: Uint8Array): FileDescriptor {
   const type = fileType()
   try {
     const file = type.toObject(type.decode(bytes), { arrays: true }) as FileDescriptor
-    // Many ordinary words are valid base64, but they decode to a message that has only unknown fields.
+    // Many ordinary words are valid base64. Such words decode to a message that contains only unknown fields.
     if (file.name !== undefined || file.messageType.length + file.enumType.length > 0) return file
   } catch {
     // The decoder's error mentions byte offsets, which would confuse users who meant to send text.

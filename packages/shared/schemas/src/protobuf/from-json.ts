@@ -182,7 +182,7 @@ function unknownFields(type: Type, json: Json): Buffer {
   try {
     message = type.decode(reader)
   } catch (error) {
-    // A ProtocolError only means that these bytes lack required fields, which the rest of the message provides.
+    // A ProtocolError here means only that these bytes lack required fields. The rest of the message provides them.
     if (!(error instanceof protobufjs.util.ProtocolError)) throw error
     message = error.instance
   }

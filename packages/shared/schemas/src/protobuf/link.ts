@@ -44,7 +44,7 @@ class Linker {
     // A file can define its own custom options, so the first pass ignores options and only collects the types.
     const outline = this.#withImports(fromDescriptor(descriptor, new Symbols([])))
     const file = fromDescriptor(descriptor, new Symbols([...this.imported, outline]))
-    // The schema is stored as .proto text, but a descriptor can contain names that are invalid in that syntax.
+    // Schemas are stored as .proto text. A descriptor may contain names that are not valid in a .proto file.
     return refusing('schema', 'The descriptor is not valid as a .proto file', () => parseProto(printProto(file)))
   }
 

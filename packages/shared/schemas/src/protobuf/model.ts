@@ -12,7 +12,7 @@ export const labels = ['optional', 'required', 'repeated'] as const
 export const FIELD_NUMBER_MAX = 2 ** 29 - 1
 export const ENUM_NUMBER_MAX = 2 ** 31 - 1
 
-/** A parsed `.proto` file, without comments. The protobufjs parser would drop details that printing needs. */
+/** A parsed `.proto` file, without comments. The protobufjs parser would drop details that are needed to print it. */
 export interface ProtoFile extends Scope {
   /** `proto2`, `proto3`, or the year of an edition. */
   syntax?: string | undefined
@@ -81,7 +81,7 @@ export interface Option {
   value: OptionValue
 }
 
-/** A word is a number, a boolean or an enum value name. */
+/** `word` holds a number, a boolean or the name of an enum value. */
 export type OptionValue = { word: string } | { bytes: Buffer } | { items: OptionValue[] } | { members: Option[] }
 
 const emptyScope = (): Scope => ({ options: [], messages: [], enums: [], extensions: [] })

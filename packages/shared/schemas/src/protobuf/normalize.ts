@@ -14,7 +14,7 @@ import {
 import { parseProto } from './parse.ts'
 import { printProto } from './print.ts'
 
-/** Returns a copy of the file with fully qualified type names, as in a descriptor. Rejects undefined types. */
+/** Returns a copy of the file with fully qualified type names, as in a descriptor. Fails if a type is not defined. */
 export function withAbsoluteNames({ file, symbols }: ProtoSchema): ProtoFile {
   const copy = parseProto(printProto(file))
   copy.syntax ??= 'proto2'
@@ -51,7 +51,7 @@ function sortMessage(message: Message): void {
 }
 
 function sortEnum(type: Enum): void {
-  // The first value is the default, so it stays in place.
+  // The first enum value is the default, so it must stay first.
   type.values = [...type.values.slice(0, 1), ...byNumber(type.values.slice(1))]
   type.values.forEach(sortOptions)
   sortOptions(type)

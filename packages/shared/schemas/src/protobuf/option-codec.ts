@@ -16,7 +16,7 @@ const wireTypes: Record<string, number> = protobufjs.types.basic
 /** Splits a name such as `(a.b).c` into its first component and the rest. */
 const FIRST_STEP = /^(?:[([](.*?)[)\]]|(\w+))\.?(.*)$/
 
-/** A field of a message, or an extension of it. */
+/** A regular field or an extension field of a message. */
 interface Member {
   readonly field: Field
   readonly type: Type

@@ -19,7 +19,7 @@ import {
 
 type Syntax = ProtoFile['syntax']
 
-/** Prints a file the way other registries store it: no comments, and a blank line between kinds of declarations. */
+/** Prints a file as other registries store it. Comments are dropped, and blank lines separate kinds of declarations. */
 export function printProto(file: ProtoFile): string {
   const { syntax } = file
   const header = [

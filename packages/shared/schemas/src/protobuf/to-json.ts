@@ -8,7 +8,7 @@ import { hasOwnForm, isWellKnown, keyOf, type Members, UNKNOWN_KEY } from './jso
 /** Thrown for a value without a JSON form, such as an `Any` of unknown type or an out-of-range timestamp. */
 class NoJsonForm extends Error {}
 
-/** Prints Protobuf's JSON mapping. If any well-known type has no JSON form, all of them are printed as plain fields. */
+/** Prints a message as Protobuf JSON. If one well-known type has no JSON form, all are printed as plain messages. */
 export function messageToJson(type: Type, message: Message): string {
   try {
     return new Printer(false).message(type, message)

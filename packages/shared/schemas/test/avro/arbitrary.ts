@@ -11,7 +11,7 @@ const sample = (schema: unknown, values: fc.Arbitrary<unknown>): fc.Arbitrary<Sa
   values.map((value) => ({ schema, value }))
 const latin1 = fc.uint8Array({ minLength: 2, maxLength: 2 }).map((bytes) => Buffer.from(bytes).toString('latin1'))
 
-/** Types are named after their position, so that two random schemas often share names. */
+/** Each type is named after its position, so that two random schemas often have names in common. */
 function single(name: string, depth: number): fc.Arbitrary<Sample> {
   const simple = fc.oneof(
     sample('null', fc.constant(null)),

@@ -3,7 +3,7 @@ import { serveTasks } from '../../dist/io/serve-tasks.js'
 const tasks = {
   id: () => process.pid,
   hang: () => new Promise(() => {}),
-  // Makes one allocation far beyond the limit. In a worker thread, this would abort the whole process.
+  // Makes a single allocation that far exceeds the limit. In a worker thread, this would abort the whole process.
   grow: () =>
     Array.from({ length: 3 }, () =>
       Array(100)

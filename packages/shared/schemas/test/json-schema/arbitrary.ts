@@ -27,9 +27,7 @@ const limits = [
 ]
 const some = (keywords: Record<string, fc.Arbitrary<unknown>>) => fc.record(keywords, { requiredKeys: [] })
 
-/**
- * Generates draft 7 schemas. They omit `oneOf` and `default`, because the check is deliberately lenient about those.
- */
+/** Generates draft 7 schemas without `oneOf` or `default`, which the check deliberately treats leniently. */
 export function schemas(depth = 2): fc.Arbitrary<unknown> {
   const simple = fc.oneof(
     fc.record({ type: fc.subarray(types, { minLength: 1, maxLength: 3 }) }),

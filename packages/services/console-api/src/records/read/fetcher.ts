@@ -5,7 +5,7 @@ import type { FetchBatches } from './slices.ts'
 /** Long enough for a leader election. */
 const RETRY_TIMEOUT_MS = 4000
 
-/** Fetches with the caller's permissions and quotas, and follows leader changes. */
+/** Creates a fetcher that uses the caller's permissions and quotas and follows leader changes. */
 export function createFetcher({ session, signal }: HttpRequest, topic: string, readCommitted: boolean): FetchBatches {
   const fetchOnce: FetchBatches = async (partition, offset, bytesMax) => {
     const options = { bytesMax, readCommitted, skipDeleted: true }

@@ -1,7 +1,9 @@
 import { SLICE_BYTES } from './slices.ts'
 
 interface ThrottlePolicy {
-  /** The fraction of a broker's time that all console readers combined may use. The rest is for Kafka clients. */
+  /**
+   * The fraction of a broker's time that all console readers combined may use. The rest is reserved for Kafka clients.
+   */
   readonly share: number
   /** How much work is allowed before throttling starts. */
   readonly burstMs: number
@@ -12,9 +14,11 @@ interface ThrottlePolicy {
 const alone: ThrottlePolicy = { share: 1 / 5, burstMs: 150, sliceBytes: SLICE_BYTES }
 /** While producers are active, slices are read less often, so that the p99 produce latency is not affected. */
 const withProducers: ThrottlePolicy = { ...alone, share: 1 / 30 }
-/** A search runs for a long time, so bursts are not allowed. It uses short time slices, which barely affect latency. */
+/**
+ * Searches are long-running, so they are not allowed to burst. They use short time slices, which barely affect latency.
+ */
 const searchWithProducers: ThrottlePolicy = { ...withProducers, burstMs: 0, sliceBytes: SLICE_BYTES / 4 }
-/** If reading a slice takes longer than this, the time is assumed to have been spent waiting rather than working. */
+/** If a slice takes longer than this to read, assume that the time was spent waiting rather than using the CPU. */
 const SLICE_MS_MAX = 50
 
 export interface Worked {
@@ -30,14 +34,14 @@ export interface Pacing {
   readonly sliceBytes: number
 }
 
-/** Throttles readers in proportion to how long each slice takes to read, so a busy broker throttles them more. */
+/** Throttles readers in proportion to the time it takes to read a slice, which is longer on a busy broker. */
 export class Throttle {
   /** How much more work is allowed before the next delay. Negative if readers have exceeded their share. */
   #creditMs = alone.burstMs
   #countedMs = -Infinity
   #recordsIn = 0
 
-  /** Records the cost of a finished slice, and returns the throttle for the next one. */
+  /** Accounts for the cost of a finished slice and returns the throttling to apply to the next one. */
   after({ startMs, endMs, recordsIn, isSearch }: Worked): Pacing {
     const beside = isSearch ? searchWithProducers : withProducers
     const policy = recordsIn > this.#recordsIn ? beside : alone
@@ -56,7 +60,7 @@ export class ScanSlots {
   readonly #byUser = new Map<string, object>()
   readonly #replaced = new WeakSet<object>()
 
-  /** Acquires or keeps a slot, or returns why the scan must stop. A user's newer scan replaces the older one. */
+  /** Acquires or renews a scan slot, or returns why the scan must stop. A new scan replaces the user's old one. */
   claim(user: string, scan: object): 'replaced' | 'busy' | undefined {
     if (this.#replaced.has(scan)) return 'replaced'
     const running = this.#byUser.get(user)

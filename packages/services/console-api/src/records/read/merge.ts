@@ -4,7 +4,7 @@ import { isEmpty, type Span } from './range.ts'
 export interface Finding {
   /** The matching rows, in scan order. */
   readonly rows: readonly RecordRow[]
-  /** The boundary offset between the scanned and the unscanned part. */
+  /** The offset at the boundary between the scanned part and the unscanned part. */
   readonly edge: number
   /** The timestamp of the last record examined. */
   readonly reachedMs: number | undefined
@@ -25,14 +25,14 @@ interface Lane {
 }
 
 /**
- * Merges the partitions of a range by timestamp, keeping offset order within each partition. The partition that is
- * furthest behind is always read next. A row is returned as soon as all other partitions have passed the row's
- * timestamp.
+ * Merges the records of several partitions by timestamp, preserving offset order within each partition. The partition
+ * that is furthest behind is always read next. A row is returned as soon as all other partitions have been read past
+ * its timestamp.
  */
 export class Merge {
   readonly #lanes: ReadonlyMap<number, Lane>
   readonly #order: ScanOrder
-  /** The row limit for one read. It is twice the average per partition, so that few rows are held back. */
+  /** The row limit for one read. It is twice the average per partition, so that few rows need to be buffered. */
   readonly #share: number
   #rowsLeft: number
   #reachedMs: number | undefined
@@ -83,7 +83,7 @@ export class Merge {
     return this.#take(hasMore)
   }
 
-  /** Returns the rows that were held back. Call this when a scan stops early. */
+  /** Returns the rows that are still buffered. Call this when a scan stops early. */
   flush(): RecordRow[] {
     return this.#take(({ waiting }) => waiting.length > 0)
   }

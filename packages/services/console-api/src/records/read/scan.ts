@@ -25,7 +25,7 @@ export type Sift = (wanted: Wanted, order: ScanOrder) => Promise<Sifted>
 const SLICE_COST_MIN = 1024
 const NOTES_MAX = 5
 
-/** Scans a range slice by slice. Each report includes the remaining range, so a scan can be abandoned at any step. */
+/** Scans a range one slice at a time. Each report includes the remaining range, so the scan can stop at any step. */
 export class Scan {
   readonly #plan: ScanPlan
   readonly #sift: Sift

@@ -7,7 +7,7 @@ export class Shared {
   readonly worker = new RecordProcess()
   readonly throttle = new Throttle()
   readonly slots = new ScanSlots()
-  /** Limits the slices that each principal holds in memory, so that a user at a quota limit cannot block others. */
+  /** Limits how many slices each principal holds in memory, so that a throttled user cannot block other users. */
   readonly slices = new KeyedSemaphore<string>(4)
 }
 

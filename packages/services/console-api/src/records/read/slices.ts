@@ -2,7 +2,9 @@ import type { BatchHeader } from '@gregor/protocol'
 import type { ScanOrder } from '../responses.ts'
 import type { Span } from './range.ts'
 
-/** The event loop handles a fetch of this size in well under 5 ms. A larger batch is still returned in full. */
+/**
+ * The event loop handles a fetch of this size in well under 5 ms. A batch that exceeds it is still returned in full.
+ */
 export const SLICE_BYTES = 256 << 10
 
 interface Fetched {
@@ -20,12 +22,12 @@ export type FetchBatches = (partition: number, offset: number, bytesMax: number)
 export interface Slice {
   readonly span: Span
   readonly bytes: Buffer
-  /** The byte position of each batch. Sending thousands of header objects to the worker would take milliseconds. */
+  /** The byte position of each batch. Copying thousands of parsed headers to the worker would take milliseconds. */
   readonly positions: readonly number[]
 }
 
 const FIRST_STEP = 64
-/** When reading backwards, the reader aims to fill only this fraction of a fetch, because record sizes vary. */
+/** When reading backward, the reader aims to fill only this fraction of a fetch, because record sizes vary. */
 const FILL = 0.8
 const GROWTH_MAX = 8
 
@@ -47,7 +49,7 @@ export class Slicer {
     return sliceOf(fetched, { ...span, to: Math.min(span.to, fetched.nextOffset) })
   }
 
-  /** Logs can only be read forwards, so step back by an estimated distance. If the step is too long, shorten it. */
+  /** Logs can only be read forward, so step back by an estimated distance. If that is too far, use a shorter step. */
   async #last(span: Span, bytesMax: number): Promise<Slice> {
     const { partition, to } = span
     for (let step = (this.#stepsPerByte.get(partition) ?? FIRST_STEP / bytesMax) * bytesMax; ;) {

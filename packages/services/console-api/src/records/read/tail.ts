@@ -5,7 +5,7 @@ import { Scan, type Sift } from './scan.ts'
 const ROWS_MAX = 50
 const BYTES_MAX = 4 << 20
 
-/** Follows the ends of partitions. During a write burst, it returns only the newest records and the skipped range. */
+/** Tails a set of partitions. During a burst of writes, it returns the newest records and reports what it skipped. */
 export class Tail {
   readonly #positions: Map<number, number>
   readonly #sift: Sift

@@ -61,7 +61,7 @@ export class TopicReader {
     return this.#shared.slices.of(caller.principal).run(async () => {
       const startMs = node.clock.monotonicMs()
       const slice = await this.#slicer.next(span, order, this.#pacing.sliceBytes)
-      // The slice is held both here and in the worker process.
+      // The slice occupies memory both in this process and in the worker process.
       const heldBytes = 2 * slice.bytes.length
       node.memory.answers.take(heldBytes)
       try {
@@ -84,7 +84,7 @@ export class TopicReader {
     })
   }
 
-  /** Only the worker sees which schemas the records use, so repeat the job until the worker finds no new schemas. */
+  /** Only the worker can see which schemas the records use, so repeat the job until it reports no new schemas. */
   async #work(job: Job, slice: Slice): Promise<JobResults[Job['kind']]> {
     if (this.#schemas.size > SCHEMAS_MAX) this.#schemas.clear()
     const bytesMax = Math.min(BATCH_BYTES_MAX, this.#request.node.memory.answers.bytesMax)

@@ -46,7 +46,7 @@ export function decodePlain(data: Buffer | null, readAs: ReadAs = 'auto'): Decod
 
 function whyNotText(data: Buffer): string | undefined {
   if (!isUtf8(data)) return 'not UTF-8'
-  // Small binary numbers are valid UTF-8, so data that contains a NUL byte is not treated as text.
+  // Small binary numbers are often valid UTF-8. To rule them out, data that contains a NUL byte is not treated as text.
   return data.includes(0) ? 'has zero bytes' : undefined
 }
 
@@ -67,7 +67,7 @@ export function datumOf(decoded: Decoded, lengthMax: number, { indent = false } 
 /** Truncates without splitting a surrogate pair. */
 export const cut = (text: string, lengthMax: number): string => text.slice(0, lengthMax).replace(/[\ud800-\udbff]$/, '')
 
-/** For longer text, only the brackets determine whether it is JSON, because parsing would use too much memory. */
+/** Text above this length is classified as JSON by its brackets alone, because parsing it would use too much memory. */
 const PARSED_LENGTH_MAX = 1 << 20
 
 function isJson(text: string): boolean {

@@ -70,7 +70,7 @@ function textTest(search: string): Test {
   return testBy((text) => text.toLowerCase().includes(wanted), bytes)
 }
 
-/** Numbers are compared by their digits. An unquoted value also matches a string. */
+/** Numbers are compared by their digits. An unquoted value in the filter also matches a JSON string. */
 function fieldTest(path: string, value: string): Test {
   const names = path.replaceAll(/\[(\d+)\]/g, '.$1').replace(/^\$?\./, '')
   const wanted = unquoted(value)
@@ -79,7 +79,8 @@ function fieldTest(path: string, value: string): Test {
   return {
     header: (key, datum) => key === path && isText(datum, wanted),
     datum({ text }) {
-      // Most records can be ruled out without parsing, unless they contain an escape that could hide the value.
+      // Most records can be ruled out without being parsed. The exception is a record with an escape sequence, which
+      // could hide the value.
       if (isScalar && !text.includes(wanted) && !text.includes('\\')) return false
       const parsed = parseJson(text)
       return parsed.ok && hasField(parsed.value, names.split('.'), fits)

@@ -1,4 +1,4 @@
-/** Levels beyond this depth get no extra indentation. Otherwise indentation alone could fill the page. */
+/** Indentation stops increasing at this depth. Otherwise whitespace alone could fill the page. */
 const DEPTH_MAX = 40
 /** In truncated text, the last string may have no closing quote. */
 const tokens = /"[^"\\]*(?:\\.[^"\\]*)*"?|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s"{}[\],:]+/g

@@ -6,7 +6,7 @@ import { cut, datumOf, type Decode, type Decoded, decodePlain, hexText } from '.
 const VALUE_LENGTH = 256 << 10
 const KEY_LENGTH = 16 << 10
 const HEADERS_MAX = 100
-/** All header values share this budget, so that a single large header such as a stack trace is shown in full. */
+/** All header values share this budget, so that a single large header, such as a stack trace, can be shown in full. */
 const HEADERS_LENGTH = 128 << 10
 const HEADER_KEY_LENGTH = 300
 
@@ -37,7 +37,8 @@ function draftOf(record: KafkaRecord, decode: Decode): RecordDraft | null {
   if (record.headers.length > HEADERS_MAX || recordBytes(record) > VALUE_LENGTH) return null
   const sides = { key: datumDraft(decode(record, 'key')), value: datumDraft(decode(record, 'value')) }
   if (sides.key.text.length + sides.value.text.length > VALUE_LENGTH) return null
-  // The form adds the schema id as a prefix. If the schema header stayed too, consumers would read the prefix as data.
+  // The form prefixes the data with the schema id. If the schema header were kept too, consumers would treat that
+  // prefix as data.
   const replaced: string[] = (['key', 'value'] as const)
     .filter((side) => sides[side].encoding === 'schema')
     .map((side) => schemaHeaders[side])

@@ -43,7 +43,7 @@ let codecs: Codecs | undefined
 /** Decoding must run in the worker, because a producer can write records that take a long time to decode. */
 export async function runTask(task: Task): Promise<Done> {
   await prepareZstd()
-  // Load the schema formats only on demand. Loading them takes longer than decoding a page that uses no schemas.
+  // Load the schema codecs only on demand, because loading them takes longer than decoding a page without schemas.
   if ([...task.schemas.values()].some((schema) => schema.ok))
     codecs ??= new Codecs(await import('@gregor/schemas/engine'))
   const schemas = new SchemaDecoder(task.schemas, codecs)
@@ -70,8 +70,8 @@ function runJob(task: Task, schemas: SchemaDecoder): Done['result'] {
 }
 
 /**
- * Returns a decoder whose output can be encoded back into the same bytes. The normal decoder does not guarantee this,
- * because decoding arbitrary bytes as text is lossy, and an unwrapped union may match a different branch.
+ * Returns a decoder whose output can be encoded back into the same bytes. The normal decoder does not guarantee this.
+ * It decodes arbitrary bytes as text, which is lossy, and an unwrapped union value may match a different branch.
  */
 function exactDecoder({ key, value }: Task['readAs'], schemas: SchemaDecoder): Decode {
   const exact = (readAs: ReadAs): ReadAs => (readAs === 'text' ? 'auto' : readAs)

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { Throttle, ScanSlots } from '../../../src/records/read/limits.ts'
 
-/** A reader that takes 2 ms per slice while producers write `recordsPerMs` records per millisecond. */
+/** Creates a reader that needs 2 ms per slice. Meanwhile, producers write `recordsPerMs` records per millisecond. */
 function readerOf(recordsPerMs: number, isSearch: boolean) {
   const throttle = new Throttle()
   const reader = {

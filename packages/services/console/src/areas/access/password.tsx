@@ -33,10 +33,10 @@ export async function givePassword(name: string, { replace = false } = {}): Prom
     render(null, place)
     place.remove()
   }
-  // Lets the calling dialog close and restore the focus first.
+  // Wait until the calling dialog has closed and restored the focus.
   after(0, () => {
     render(<PasswordOnce {...response} onClose={close} />, place)
-    // If the user presses Enter again, the password is then copied and the dialog stays open.
+    // Focus the copy button, so that pressing Enter again copies the password instead of closing the dialog.
     place.querySelector<HTMLElement>('.command button')?.focus()
   })
 }

@@ -4,7 +4,7 @@ import { gregor } from '../../ui/command-line.ts'
 
 interface Kind {
   readonly words: string
-  /** The option of `gregor acls` for this resource type. */
+  /** The `gregor acls` command-line option for this resource type. */
   readonly option: string
   readonly operations: readonly string[]
 }

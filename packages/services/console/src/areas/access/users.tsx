@@ -87,7 +87,10 @@ function Permissions({ access, name }: { readonly access: AccessResponse; readon
 
 interface DeletedUser {
   readonly name: string
-  /** The ACLs that the dialog offers to delete. Empty if users delete themselves: a deleted user cannot delete ACLs. */
+  /**
+   * The ACLs that the dialog offers to delete. Empty if the logged-in user is the one being deleted, because that user
+   * could no longer delete the ACLs afterward.
+   */
   readonly acls: readonly AclEntry[]
 }
 
@@ -114,7 +117,7 @@ function DeleteUser({ name, acls }: DeletedUser) {
   )
 }
 
-/** Deletes the user before deleting the ACLs. An undo restores the ACLs first. This way, Deny rules always apply. */
+/** Deletes the user before the ACLs, so that its Deny rules always apply. An undo restores the ACLs first. */
 async function deleteUser({ name, acls }: DeletedUser): Promise<void> {
   async function undo(): Promise<void> {
     await addAcls(acls)

@@ -15,7 +15,7 @@ interface ChartProps {
   readonly response: ChartsResponse
 }
 
-/** Draws one line per broker. The legend shows the values under the pointer, or else the latest values. */
+/** Draws one line per broker. The legend shows the latest values, or the values under the mouse pointer. */
 export function Chart({ name, response }: ChartProps) {
   const { title, text } = measures[name]
   const pointed = useSignal<number | null>(null)

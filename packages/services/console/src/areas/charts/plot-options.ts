@@ -8,7 +8,7 @@ const COLOURS = 5
 const dashes = [[], [7, 3], [2, 3], [8, 3, 2, 3]]
 const MINUTE_MS = 60_000
 
-/** Lines differ in their dash pattern as well as in colour. */
+/** Lines differ in their dash pattern as well as in color. */
 export function lineStyle(line: number): { colour: string; dash: number[] } {
   return { colour: `var(--series-${line % COLOURS})`, dash: dashes[line % dashes.length]! }
 }
@@ -69,7 +69,7 @@ function axesOf(box: HTMLElement, { text, steps }: Measure): UPlot.Axis[] {
   ]
 }
 
-/** Resolves a CSS variable to its colour in the current theme. */
+/** Resolves a CSS variable to its color in the current theme. */
 function resolved(box: HTMLElement, colour: string): string {
   box.style.color = colour
   return getComputedStyle(box).color

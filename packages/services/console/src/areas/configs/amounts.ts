@@ -32,7 +32,7 @@ export function amountText(key: string, value: string): string | undefined {
   return /^\d{4,15}$/.test(value) ? measureOf(key)?.text(Number(value)) : undefined
 }
 
-/** Converts a value such as `1.5 h` to a plain number. Other input is returned unchanged. The cluster validates it. */
+/** Converts a value such as `1.5 h` to a plain number. Any other input is passed on for the cluster to validate. */
 export function withoutUnit(key: string, typed: string): string {
   const [, whole, fraction = '', unit = ''] = /^(\d+)(?:\.(\d+))? *([a-z]{1,3})$/.exec(typed.trim().toLowerCase()) ?? []
   const factor = measureOf(key)?.units[unit]

@@ -25,7 +25,7 @@ export interface ConfigOwner {
 
 export const configsPath = ({ type, name }: ConfigOwner): string => path`configs/${type}/${name}`
 
-/** Changes one config. The button is disabled until the preview for the current value is shown. */
+/** A dialog for changing one config. Its button is disabled until the preview of the entered value has loaded. */
 export function EditConfig({ owner, config }: { readonly owner: ConfigOwner; readonly config: ConfigRow }) {
   const { key, value, isOwn, isSecret, fallback } = config
   const [typed, setTyped] = useState(value ?? '')

@@ -32,7 +32,7 @@ const isSet = ({ source }: ConfigRow): boolean => source !== 'default'
 const rankOf = (config: ConfigRow): number =>
   [config.isOwn, isSet(config), config.effect !== 'none', true].indexOf(true)
 
-/** The configs of a topic, a group or a broker. `keys` selects the configs to show. */
+/** Shows the configs of a topic, a group or a broker. `keys` selects which configs to show. */
 export function Configs({ keys = /^/, ...owner }: ConfigOwner & { readonly keys?: RegExp }) {
   const resource = useResource<ConfigList>(configsPath(owner), { everyMs: 10_000 })
   return (

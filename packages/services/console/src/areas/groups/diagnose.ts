@@ -76,7 +76,7 @@ function unassigned({ partitions, members }: Observed): Reason | undefined {
 
 function unsettled({ history, members }: Observed, nowMs: number): Reason | undefined {
   const leaves = history?.events.filter(({ what, atMs }) => what === 'left' && atMs > nowMs - restless.withinMs) ?? []
-  // A normal deployment replaces each member once. Do not report that as a problem.
+  // A rolling deployment replaces each member once, which should not be reported as a problem.
   if (members.length === 0 || leaves.length < Math.max(restless.leavesMin, 2 * members.length)) return undefined
   const text = `Members left ${leaves.length} times in ${durationText(restless.withinMs)}, and consumption pauses each time. The latest reason: ${leaves[0]!.detail}.`
   return { tone: 'warn', title: 'Members keep leaving.', text }

@@ -57,9 +57,9 @@ interface MoveDialogProps {
   readonly children: ComponentChildren
 }
 
-/** Previews an offset change, and applies exactly the previewed offsets. */
+/** Previews an offset change. If the user confirms it, exactly the previewed offsets are applied. */
 export function MoveDialog({ group, members, question, command, children, ...dialog }: MoveDialogProps) {
-  // Members commit when they leave, so refresh the preview when the member count changes.
+  // Members commit their offsets when they leave, so refresh the preview when the member count changes.
   const preview = usePreview<OffsetPreviewResponse>(
     withQuery('group/preview', { id: group }),
     question && { ...question, members }

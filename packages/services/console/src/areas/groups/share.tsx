@@ -99,7 +99,7 @@ export function PartitionStory(props: PartitionDeliveries & { readonly label?: s
   )
 }
 
-/** Shows the times in a text in the console's time zone, with one-second precision. The broker writes them in UTC. */
+/** Renders text, converting the broker's UTC timestamps to the console's time zone with one-second precision. */
 function WithTimes({ text }: { readonly text: string }) {
   const local = (iso: string): string => timeText(Date.parse(iso)).replace(/\.\d+$/, '')
   return <Sentence value={text.replaceAll(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, local)} />

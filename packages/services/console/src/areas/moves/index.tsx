@@ -131,7 +131,7 @@ function headlineOf(balance: Balance): string {
 }
 
 function Balancer() {
-  // The controller computes a plan for each request, so this polls less often.
+  // Poll less often than usual, because the controller computes a plan for each request.
   const resource = useResource<Balance>('/admin/v1/balance', { everyMs: 15_000 })
   return (
     <Section title="Balancer">

@@ -4,7 +4,7 @@ import { durationText, roughCountText, sizeText } from '../../ui/index.ts'
 export interface Measure {
   readonly title: string
   readonly text: (value: number) => string
-  /** The minimum range of the y-axis. It keeps noise from looking like a trend. */
+  /** The minimum range of the y-axis, which keeps noise from looking like a trend. */
   readonly least: number
   /** Axis tick intervals, for units that are not decimal. */
   readonly steps?: number[]

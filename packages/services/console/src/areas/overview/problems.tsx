@@ -18,7 +18,7 @@ function Finding({ finding }: { readonly finding: ClusterFinding }) {
   const { severity, isPending, title, detail, sinceMs, firstSeenMs, subjects, moreSubjects, todo, runbook } = finding
   const tone = isPending || severity === 'info' ? 'neutral' : severity === 'critical' ? 'bad' : 'warn'
   const links = subjects.map(linkOf)
-  // Do not list a single broker or group. The title already names it, and the "Why" button links to it.
+  // Omit the list if there is only one broker or group. The title already names it, and the "Why" button links to it.
   const listed = subjects[0]?.type === 'partition' || subjects[0]?.type === subjects[1]?.type ? links : links.slice(1)
   return (
     <li class={tone} data-row>

@@ -16,7 +16,7 @@ export function DatumText({ datum, keepLines = false }: { readonly datum: Datum;
   )
 }
 
-/** Longer texts are not highlighted, because that would create too many DOM elements. */
+/** Text above this length is not highlighted, because highlighting would create too many DOM elements. */
 const MARKED_LENGTH_MAX = 30_000
 
 function withNames(json: string) {

@@ -4,7 +4,7 @@ export interface StreamEvent {
   readonly data: string
 }
 
-/** Parses the broker's one-line server-sent events. `EventSource` cannot send a POST or report why it failed. */
+/** Parses the broker's one-line server-sent events. The built-in `EventSource` cannot POST or report error details. */
 export class EventParser {
   #begun = ''
 

@@ -16,7 +16,7 @@ interface TailState {
 
 const LINES_MAX = 1000
 
-/** A paused or hidden tab closes its connection, and later resumes from the same position. */
+/** When a tab is paused or hidden, it closes its connection. It later resumes from the same position. */
 export function Live({ topic, question }: { readonly topic: TopicSummary; readonly question: Question }) {
   const identity = JSON.stringify(question)
   const state = useMemo(() => signal<TailState>({ lines: [], notes: [], seen: 0 }), [identity])

@@ -7,7 +7,7 @@ import { TopicField } from './topic-field.tsx'
 interface Props {
   readonly topic: string
   readonly records: readonly RecordPlace[]
-  /** Called with the records that were not written, so that a retry resends only those records. */
+  /** Called with the records that were not written, so that a retry can resend just those. */
   readonly onLeft: (records: readonly RecordPlace[]) => void
 }
 

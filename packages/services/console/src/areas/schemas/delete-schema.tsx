@@ -8,7 +8,7 @@ interface DeleteSchemaProps {
   readonly version?: number
   /** A permanent deletion is possible only after a soft deletion. */
   readonly permanent: boolean
-  /** True if the subject has no other version left. */
+  /** True if this is the subject's only remaining version. */
   readonly isAll: boolean
 }
 

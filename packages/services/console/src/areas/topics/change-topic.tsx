@@ -21,7 +21,7 @@ interface Props {
 
 export function DeleteTopic({ topic: { name, undeleteMs }, facts }: Props & { readonly facts: ComponentChildren }) {
   async function remove(): Promise<void> {
-    // Avoids `api.delete`, which would make this page reload the deleted topic.
+    // Do not use `api.delete`, because it would make this page reload the deleted topic.
     await api.open('DELETE', path`/admin/v1/topics/${name}`)
     notify(`Deleted ${name}.`)
     navigate('#/topics', { replace: true })

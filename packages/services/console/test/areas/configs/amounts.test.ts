@@ -5,7 +5,7 @@ test.each([
   ['retention.ms', '1.5 h', '5400000'],
   ['retention.bytes', '2GiB', '2147483648'],
   ['retention.ms', '9007199254740993', '9007199254740993'],
-  // `m` could mean minutes or months, so the value stays unchanged and the cluster rejects it.
+  // `m` could mean minutes or months, so the value is passed on unchanged for the cluster to reject.
   ['retention.ms', '3 m', '3 m'],
   ['flush.messages', '1 h', '1 h']
 ])('for %s, the input %s is converted to %s', (key, typed, value) => {

@@ -3,7 +3,7 @@ import { booleanKey, configKeys, stringKey } from '../../config-key.ts'
 /** Kafka's authorizer for ACLs stored in the metadata log. */
 export const standardAuthorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 
-/** Kafka's earlier authorizers, which stored the same ACLs in ZooKeeper. */
+/** Kafka's ZooKeeper-based authorizers, which used the same ACLs. */
 export const formerAuthorizers: readonly string[] = [
   'kafka.security.authorizer.AclAuthorizer',
   'kafka.security.auth.SimpleAclAuthorizer'

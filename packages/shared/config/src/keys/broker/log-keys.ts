@@ -10,7 +10,7 @@ import {
   LONG_MAX
 } from '../../config-key.ts'
 
-/** Keys for this broker's log storage and for the defaults of topic configs. */
+/** Configs for this broker's log storage, and the broker-level defaults of topic configs. */
 export const logKeys = configKeys({
   'compression.type': stringKey({
     defaultValue: 'producer',

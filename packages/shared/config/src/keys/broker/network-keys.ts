@@ -1,6 +1,6 @@
 import { configKeys, intKey, longKey, stringKey, INT_MAX } from '../../config-key.ts'
 
-/** Node itself needs 128 MiB, and the broker needs additional memory for its buffers. */
+/** Node.js itself needs 128 MiB, and the broker needs additional memory for its buffers. */
 const MEMORY_BYTES_MIN = 192 * 1024 * 1024
 
 export const networkKeys = configKeys({

@@ -2,8 +2,9 @@ import type { ConfigKey } from '../../config-key.ts'
 import { keyRows, type KeyRow } from '../key-rows.ts'
 
 /**
- * Apache Kafka keys for features that Gregor does not support yet. Each accepts its default, so existing Kafka configs
- * still work. A request with any other value is rejected. In a config file, such a value causes a startup warning.
+ * Apache Kafka configs for features that Gregor does not support yet. Each config accepts its default value, so that
+ * existing Kafka configurations still work. Any other value is rejected in a request and causes a startup warning in a
+ * config file.
  */
 export const unsupportedKeys: Readonly<Record<string, ConfigKey>> = Object.fromEntries([
   ...group(

@@ -15,7 +15,7 @@ const addPartitionsToTxnTopicResult = struct('AddPartitionsToTxnTopicResult', [
   array('resultsByPartition', '0+', addPartitionsToTxnPartitionResult)
 ])
 
-/** Adds partitions to a transaction. From version 4 on, only brokers send it, and it supports batching (KIP-890). */
+/** Adds partitions to a transaction. Version 4 and later support batching and are sent only by brokers (KIP-890). */
 export const addPartitionsToTxn = api({
   key: 24,
   name: 'AddPartitionsToTxn',

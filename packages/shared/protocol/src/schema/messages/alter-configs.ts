@@ -1,6 +1,6 @@
 import { api, array, bool, int16, int32, int8, string, struct } from '../schema.ts'
 
-/** Replaces all of a resource's configs. IncrementalAlterConfigs supersedes it, but old clients still send it. */
+/** Replaces all of a resource's configs. This API is superseded by IncrementalAlterConfigs, but old clients use it. */
 export const alterConfigs = api({
   key: 33,
   name: 'AlterConfigs',

@@ -2,7 +2,8 @@ import { api, array, bool, int16, int32, int64, string, struct } from '../schema
 
 /**
  * Returns the supported API versions and the finalized features. The response header is always version 0, so that any
- * client can read it (KIP-511). Version 5 checks the cluster and node that the client expects (KIP-1242).
+ * client can read it (KIP-511). Version 5 verifies that the client has reached the expected cluster and node
+ * (KIP-1242).
  */
 export const apiVersions = api({
   key: 18,

@@ -3,8 +3,8 @@ import { api, array, int16, int32, nested, string, struct, uuid } from '../schem
 const topicPartitions = struct('TopicPartitions', [uuid('topicId', '0+'), array('partitions', '0+', 'int32')])
 
 /**
- * Starts, renews or ends a membership in a KIP-848 group. From version 1 on, the client generates the member id
- * (KIP-1082) and may subscribe with a regular expression.
+ * Joins, stays in or leaves a KIP-848 group. Starting with version 1, the client generates the member id (KIP-1082) and
+ * may subscribe with a regular expression.
  */
 export const consumerGroupHeartbeat = api({
   key: 68,

@@ -1,6 +1,6 @@
 import { array, bytes, data, string, struct } from '../schema.ts'
 
-/** The assignment that the leader of a classic consumer group distributes through SyncGroup. */
+/** The assignment that the group leader distributes through SyncGroup in a classic consumer group. */
 export const consumerProtocolAssignment = data({
   name: 'ConsumerProtocolAssignment',
   versions: '0-3',

@@ -1,6 +1,6 @@
 import { api, array, bool, int16, int32, int8, string, struct, uuid } from '../schema.ts'
 
-/** Creates topics, or only validates the request. */
+/** Creates topics, unless the request is validate-only. */
 export const createTopics = api({
   key: 19,
   name: 'CreateTopics',

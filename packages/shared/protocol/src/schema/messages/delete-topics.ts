@@ -1,6 +1,6 @@
 import { api, array, int16, int32, string, struct, uuid } from '../schema.ts'
 
-/** Deletes topics by name. From version 6 on, it can also delete them by id. */
+/** Deletes topics by name or, starting with version 6, by id. */
 export const deleteTopics = api({
   key: 20,
   name: 'DeleteTopics',

@@ -1,8 +1,8 @@
 import { api, array, int16, int32, int8, string, struct } from '../schema.ts'
 
 /**
- * Finds the coordinator of a group (key type 0), a transactional id (1) or a share partition (2). From version 4 on, a
- * request can have many keys.
+ * Finds the coordinator of a group (key type 0), a transactional id (1) or a share partition (2). Starting with version
+ * 4, a request can contain multiple keys.
  */
 export const findCoordinator = api({
   key: 10,

@@ -1,6 +1,6 @@
 import { api, array, int16, int32, int64, string, struct, uuid } from '../schema.ts'
 
-/** Creates the state of share partitions at their coordinator (KIP-932). */
+/** Initializes the state of share partitions on the share coordinator (KIP-932). */
 export const initializeShareGroupState = api({
   key: 83,
   name: 'InitializeShareGroupState',

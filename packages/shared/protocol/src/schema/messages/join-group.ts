@@ -1,8 +1,8 @@
 import { api, array, bool, bytes, int16, int32, string, struct } from '../schema.ts'
 
 /**
- * Joins a classic group. From version 4 on, a new member must first obtain its id (KIP-394). Version 5 adds static
- * members (KIP-345), version 8 adds a reason, and version 9 lets a leader skip the assignment (KIP-814).
+ * Joins a classic group. Starting with version 4, a new member must obtain its id before joining (KIP-394). Version 5
+ * adds static members (KIP-345), version 8 adds a reason, and version 9 lets a leader skip the assignment (KIP-814).
  */
 export const joinGroup = api({
   key: 11,

@@ -1,6 +1,6 @@
 import { api, array, int16, int32, int8, string, struct } from '../schema.ts'
 
-/** Lists resources that have configurations (KIP-1142); version 0 lists client metrics only. */
+/** Lists resources that have configs (KIP-1142). Version 0 lists only client metrics resources. */
 export const listConfigResources = api({
   key: 74,
   name: 'ListConfigResources',

@@ -1,8 +1,8 @@
 import { api, array, bool, int16, int32, string, struct, uuid } from '../schema.ts'
 
 /**
- * Returns brokers, topics, partition leaders and ISRs, and may auto-create the requested topics. Version 13 adds a
- * top-level error (KIP-1102).
+ * Returns brokers, topics, partition leaders and ISRs. The request may auto-create topics. Version 13 adds a top-level
+ * error (KIP-1102).
  */
 export const metadata = api({
   key: 3,

@@ -1,6 +1,6 @@
 import { data, int32, string } from '../schema.ts'
 
-/** The __consumer_offsets key for a committed offset. Its record type is 1. Before Kafka 0.9, it was 0. */
+/** The __consumer_offsets key for a committed offset. Its record type is 1 (0 before Kafka 0.9). */
 export const offsetCommitKey = data({
   name: 'OffsetCommitKey',
   versions: '0',

@@ -1,6 +1,6 @@
 import { api, array, int16, int32, string, struct } from '../schema.ts'
 
-/** Deletes a group's committed offsets (KIP-496). It has no flexible versions. */
+/** Deletes a group's committed offsets (KIP-496). This API has no flexible versions. */
 export const offsetDelete = api({
   key: 47,
   name: 'OffsetDelete',

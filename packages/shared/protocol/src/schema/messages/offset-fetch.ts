@@ -1,8 +1,8 @@
 import { api, array, bool, int16, int32, int64, string, struct, uuid } from '../schema.ts'
 
 /**
- * Reads committed offsets. Version 7 can require stable offsets (KIP-447), 8 supports multiple groups (KIP-709), 9
- * supports the KIP-848 protocol, and 10 identifies topics by id.
+ * Reads committed offsets. Version 7 can require stable offsets (KIP-447). Version 8 supports multiple groups
+ * (KIP-709), version 9 supports the KIP-848 protocol, and version 10 identifies topics by id.
  */
 export const offsetFetch = api({
   key: 9,

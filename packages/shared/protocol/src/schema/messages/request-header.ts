@@ -1,6 +1,6 @@
 import { data, int16, int32, string } from '../schema.ts'
 
-/** The request header. Version 2 is used for the flexible versions of an API, and version 1 for the others. */
+/** The request header. Flexible versions of an API use header version 2. All other versions use header version 1. */
 export const requestHeader = data({
   name: 'RequestHeader',
   versions: '1-2',

@@ -1,6 +1,6 @@
 import { api, array, int16, string } from '../schema.ts'
 
-/** Selects the SASL mechanism. It has no flexible versions. */
+/** Selects the SASL mechanism. This API has no flexible versions. */
 export const saslHandshake = api({
   key: 17,
   name: 'SaslHandshake',
