@@ -12,7 +12,7 @@ import type { Api } from '@gregor/protocol'
 import type { RaftStatus } from 'raft-ts'
 import type { BalanceReport } from './balance/report.ts'
 
-/** A proposed ISR member. Also identifies the broker incarnation that the leader has heard from (KIP-903). */
+/** A proposed ISR member, including the broker incarnation that the leader has heard from (KIP-903). */
 export interface IsrMember {
   readonly brokerId: BrokerId
   readonly brokerEpoch: BrokerEpoch
@@ -26,17 +26,18 @@ export interface IsrChange {
   readonly partitionEpoch: PartitionEpoch
   readonly isr: readonly IsrMember[]
   /**
-   * Set if the broker's own replica is damaged, whether or not it is the leader. Until the replica has caught up with
-   * another leader, it must not lead, be in the ISR or be eligible to lead. `isr` is empty in such a request.
+   * Set if the broker's own replica is damaged, whether or not that replica is the leader. The replica must not be the
+   * leader, an ISR member or an eligible leader replica until it has caught up with another leader. `isr` is empty in
+   * such a request.
    */
   readonly withdraw?: boolean
-  /** Set if the broker is the leader and is low on disk space. A replica in `isr` with free space should take over. */
+  /** Set if the leader is low on disk space. Another replica in `isr` should take over if it has space. */
   readonly handOver?: boolean
-  /** If set, the leader asks for its leader epoch to be raised to at least this value. Nothing else changes. */
+  /** If set, the leader is asking to raise its leader epoch to at least this value. Nothing else is changed. */
   readonly leaderEpochMin?: LeaderEpoch
 }
 
-/** The controller's result for one IsrChange. After a version error, it holds the current partition state. */
+/** The controller's result for one IsrChange. After a version error, it contains the current partition state. */
 export interface IsrChangeOutcome {
   readonly topicId: TopicId
   readonly partition: PartitionIndex
@@ -52,13 +53,13 @@ export interface IsrChangeOutcome {
 export type TierChange = { readonly topicId: TopicId } & (
   | {
       /**
-       * `empty` is rejected unless the previously listed objects may be deleted. `swept` reports that a listing found
-       * no objects. `forget` reports that a much later listing also found none.
+       * `empty` is rejected unless the objects that were just listed may be deleted. `swept` reports that a listing
+       * found no objects. `forget` reports that another listing, much later, still found no objects.
        */
       readonly kind: 'empty' | 'swept' | 'forget'
     }
   | {
-      /** Adopts a deleted topic from a cluster that no longer exists. The topic is treated as newly deleted. */
+      /** Adopts a deleted topic from a cluster that no longer exists, as if the topic had just been deleted. */
       readonly kind: 'keep'
       readonly manifest: TopicManifest
     }
@@ -67,7 +68,7 @@ export type TierChange = { readonly topicId: TopicId } & (
       readonly kind: 'restore'
       readonly manifest: TopicManifest
       readonly origin: TopicOrigin
-      /** This id is greater than the ids of the producers that wrote the topic's last records. */
+      /** A producer id that is greater than the ids of all producers that wrote the topic's last records. */
       readonly nextProducerId: number
       /** The time when this cluster deleted the topic. Undefined if the topic never existed in this cluster. */
       readonly deletedMs: number | undefined
@@ -98,7 +99,7 @@ export class ControllerUnavailableError extends Error {
  * controller rejects the request.
  */
 export interface ControllerClient {
-  /** Forwards a client's admin request. A topic that an earlier attempt created is still reported as created. */
+  /** Forwards a client's admin request. A retry still reports success for a topic that an earlier attempt created. */
   forward<Request, RequestInput, Response, ResponseInput>(
     api: Api<Request, RequestInput, Response, ResponseInput>,
     version: number,
@@ -115,8 +116,8 @@ export interface ControllerClient {
   /** Resolves with the controller's reason for rejecting the change, or with undefined on success. */
   changeTier(change: TierChange): Promise<string | undefined>
   /**
-   * Reports that the connection to `peer` broke. Resolves with true if the controller found the peer alive. Resolves
-   * with false if the peer is not alive or no controller responds. Never rejects.
+   * Reports that the connection to `peer` broke. Resolves with true if the controller finds that the peer is alive.
+   * Resolves with false if the peer is not alive or no controller responds. Never rejects.
    */
   reportPeerDown(peer: BrokerId): Promise<boolean>
 }
@@ -135,7 +136,7 @@ export interface BrokerLifecycle {
   /** Called when the node's `appliedIndex` has advanced, since the controller may be waiting for it to advance. */
   applied(): void
   onBrokerEpoch(listener: (epoch: BrokerEpoch) => void): void
-  /** Hands leadership to other brokers. Resolves when the controller allows the shutdown or the deadline passes. */
+  /** Moves leadership to other brokers. Resolves when the controller approves the shutdown, or on timeout. */
   controlledShutdown(timeoutMs: number): Promise<{ readonly letGo: boolean }>
 }
 
@@ -150,7 +151,7 @@ export interface ControllerNode {
   readonly image: MetadataImage
   /** Listeners are called in the order in which they were added. Returns a function that unsubscribes. */
   onDelta(listener: DeltaListener): () => void
-  /** Whether this node is the active controller: it leads the quorum and has applied all entries of earlier terms. */
+  /** Whether this node is the active controller, that is, the quorum leader with all earlier terms' entries applied. */
   readonly isActive: boolean
   /** The quorum leader according to this node, or NO_BROKER if it is unknown. */
   readonly leaderId: BrokerId

@@ -46,7 +46,7 @@ export const ownsOrRenews = (
   principal: string
 ): boolean => principal === owner || renewers.includes(principal)
 
-/** The password of a token; `secret` is `delegation.token.secret.key`. */
+/** Returns a token's password. `secret` is the value of `delegation.token.secret.key`. */
 export const tokenHmac = (secret: string, id: string): Buffer => createHmac('sha512', secret).update(id).digest()
 
 /** Finds a token by its HMAC. Requests use the HMAC to identify a token. */

@@ -9,11 +9,11 @@ export interface Feature {
   readonly maxLevel: number
   /**
    * The feature's level in the first release. This value never changes. It applies until another level is set, so a
-   * newer version never enables anything that older nodes do not support. Nodes that do not report their features
-   * support at most this level.
+   * newer version never enables anything that older nodes do not support. A node that does not report its features
+   * supports no level above this one.
    */
   readonly firstLevel: number
-  /** The initial level in a new cluster. It is used if it exceeds `firstLevel` and the initial voters support it. */
+  /** A new cluster starts at this level if it exceeds `firstLevel` and the initial voters support it. */
   readonly foundingLevel?: number
   /** The level cannot be changed, because other state would have to change with it. */
   readonly fixed?: true
@@ -30,7 +30,7 @@ export const features: readonly Feature[] = [
   { name: 'eligible.leader.replicas.version', minLevel: 0, maxLevel: 1, firstLevel: 1, fixed: true },
   /**
    * At level 1, groups, transactional ids and share state map to the same internal topic partitions as in Kafka. The
-   * level can only change before any of these topics exists.
+   * level can be changed only while none of these topics exists.
    */
   {
     name: 'gregor.coordinator.version',
@@ -40,7 +40,7 @@ export const features: readonly Feature[] = [
     foundingLevel: 1,
     adds: { 1: 'assign groups and transactions to coordinators as Kafka does' }
   },
-  /** Address ranges as ACL hosts (KIP-1276). An earlier version would store a Deny for a range but not enforce it. */
+  /** Allows address ranges in ACLs (KIP-1276). An older version would store such a Deny ACL but not enforce it. */
   {
     name: 'gregor.acl.version',
     minLevel: 0,
@@ -72,8 +72,8 @@ export const features: readonly Feature[] = [
     adds: { 1: 'serve share groups', 2: 'write to dead-letter topics' }
   },
   /**
-   * Ending a transaction bumps the producer epoch, and leaders add partitions to transactions (KIP-890). Coordinators
-   * and leaders always support both protocols. Clients choose one based on this level.
+   * At level 2, ending a transaction bumps the producer epoch, and leaders add partitions to transactions (KIP-890).
+   * Coordinators and leaders always support both protocols. Clients choose a protocol based on this level.
    */
   { name: 'transaction.version', minLevel: 0, maxLevel: 2, firstLevel: 2 }
 ]
@@ -102,8 +102,8 @@ export const supportedFeatures: string = features
   .join()
 
 /**
- * Returns the levels of a feature that a node supports. `supported` is the string that the node announced. The first
- * release announced nothing. A version never announces a feature that is unknown to it.
+ * Returns the levels of a feature that a node supports. `supported` is the string that the node announced. Nodes on the
+ * first release announce nothing. A node never announces a feature that its version does not know.
  */
 export function levelsOf(supported: string | undefined, { name, minLevel: least, firstLevel }: Feature): LevelRange {
   const announced = supported?.split(',').find((entry) => entry.startsWith(`${name}=`))

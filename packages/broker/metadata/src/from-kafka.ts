@@ -3,7 +3,7 @@ import type { MetadataImage } from './types.ts'
 
 const prefix = 'kafka:'
 
-/** The incarnation id that `gregor migrate` assigns to a broker: a prefix plus its last incarnation id in Kafka. */
+/** Builds the incarnation id that `gregor migrate` assigns, by prefixing the broker's last Kafka incarnation id. */
 export const kafkaIncarnationId = (incarnationId: string): string => prefix + incarnationId
 
 /** Whether a broker was migrated from Apache Kafka and has not yet registered as a Gregor broker. */

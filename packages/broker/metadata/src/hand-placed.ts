@@ -20,7 +20,7 @@ export function handPlacedRecord(
   return configRecord(RESOURCE_TYPE, topicId, `${first}-${last}`, value)
 }
 
-/** Returns a predicate that matches manually placed partitions of the topic that must not be moved yet. */
+/** Returns a predicate that tells whether a partition of the topic was placed manually and must not be moved yet. */
 export function handPlaced(
   image: Pick<ConfigurationsImage, 'configOverrides'>,
   topicId: TopicId,
@@ -35,7 +35,7 @@ export function handPlaced(
   return (partition) => kept.has(partition)
 }
 
-/** Returns the records that remove expired placements, including those of deleted topics. */
+/** Returns the records that remove expired manual placements, including those of deleted topics. */
 export function endedHandPlaced(image: Pick<ConfigurationsImage, 'configResources'>, wallMs: number): ConfigRecord[] {
   return [...image.configResources()]
     .filter(({ type }) => type === RESOURCE_TYPE)

@@ -7,14 +7,14 @@ export interface PlacementBroker {
 }
 
 export interface PlacementRequest {
-  /** The brokers that may get replicas; not empty. */
+  /** The brokers that can receive replicas. The list must not be empty. */
   readonly brokers: readonly PlacementBroker[]
   readonly partitionCount: number
   /** Must not exceed the number of brokers. */
   readonly replicationFactor: number
   /** A random start position, so that single-partition topics do not all land on the same broker. */
   readonly start: number
-  /** Index of the first new partition, when a topic is extended. */
+  /** The index of the first new partition, if partitions are being added to an existing topic. */
   readonly firstPartition?: number
 }
 

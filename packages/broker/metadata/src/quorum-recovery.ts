@@ -10,7 +10,7 @@ import { type ConfigRecord, configRecord } from './records.ts'
 export const RECOVERY_RESOURCE_TYPE = 1_020
 const keys = { index: 'index', comparing: 'comparing' } as const
 
-/** The state in which the recovery found a broker's disk. Becomes 'checked' once the broker applies the recovery. */
+/** The state of a broker's disk during the recovery. It becomes 'checked' once the broker applies the recovery. */
 type BrokerState = 'surviving' | 'empty' | 'checked'
 
 type Image = Pick<ConfigurationsImage, 'configOverrides'>
@@ -32,7 +32,7 @@ export function recoveryIndex(image: Image): number {
   return Number(valuesOf(image).get(keys.index) ?? 0)
 }
 
-/** Whether the controller is still waiting for the brokers' log end offsets. It elects no leaders while it waits. */
+/** Whether the controller is still waiting for the brokers' log end offsets. No leaders are elected during the wait. */
 export function isComparingReplicas(image: Image): boolean {
   return valuesOf(image).has(keys.comparing)
 }
@@ -51,8 +51,8 @@ export function stateSinceRecoveryRecord(broker: BrokerId, state: BrokerState): 
 }
 
 /**
- * Whether a broker has been out of service ever since the last recovery. Its logs may be missing from the recovered
- * metadata, so it must not delete a log just because the metadata does not list it.
+ * Whether a broker has been out of service ever since the last recovery. The recovered metadata may not list all of
+ * that broker's logs, so the broker must not delete a log just because it is not listed.
  */
 export function isUncheckedSinceRecovery(image: Image, broker: BrokerId): boolean {
   return recoveryIndex(image) > 0 && stateSinceRecovery(image, broker) !== 'checked'

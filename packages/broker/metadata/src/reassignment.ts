@@ -11,7 +11,10 @@ export interface Reassignment {
   readonly target: readonly BrokerId[]
 }
 
-/** Starts, changes or (if `reassignment` is undefined) ends a reassignment. Written with the partition's record. */
+/**
+ * Starts or changes a reassignment, or ends it if `reassignment` is undefined. This record is written together with the
+ * partition's record.
+ */
 export interface ReassignmentRecord {
   readonly type: 'reassignment'
   readonly topicId: TopicId
@@ -31,7 +34,7 @@ export const replicasWhileMoving = (reassignment: Reassignment): readonly Broker
   ...removingReplicas(reassignment)
 ]
 
-/** Returns the replication factor before or after the reassignment, whichever is smaller. */
+/** Returns the smaller of the replication factors before and after the reassignment. */
 export const smallerFactor = ({ original, target }: Reassignment): number => Math.min(original.length, target.length)
 
 interface Replicated {
@@ -41,8 +44,8 @@ interface Replicated {
 }
 
 /**
- * Returns the effective replication factor for `min.insync.replicas`. If new replicas counted immediately, a partition
- * whose replication factor is being raised would reject writes until all records were copied.
+ * Returns the effective replication factor for `min.insync.replicas`. New replicas do not count immediately. If they
+ * did, raising the replication factor would make the partition reject writes until all records had been copied.
  */
 export function requiredReplicas(
   moves: { reassignment(topicId: TopicId, partition: PartitionIndex): Reassignment | undefined },

@@ -24,7 +24,7 @@ import { reassignmentFromWire, REASSIGNMENT_RESOURCE_TYPE, reassignmentToWire } 
 import type { BrokerFencingRecord, MetadataRecord, PartitionRecord, RegisterBrokerRecord } from './records.ts'
 import type { BrokerRegistration } from './types.ts'
 
-/** Encodes records that take effect atomically, as the payload of a Raft entry or a snapshot. */
+/** Encodes records as the payload of a Raft entry or a snapshot. The records take effect atomically. */
 export function encodeMetadataBatch(records: readonly MetadataRecord[]): Buffer {
   return MetadataBatch.encode({ records: records.map(toWire) })
 }
@@ -128,7 +128,7 @@ function partitionFromWire(record: WirePartition): PartitionRecord {
 
 const nobody: readonly BrokerId[] = []
 
-/** Copies this long-lived array to save memory. An array that is filled with `push` reserves 17 elements. */
+/** Copies this long-lived array to save memory. An array built with `push` reserves space for 17 elements. */
 function brokersFromWire(brokers: readonly number[]): readonly BrokerId[] {
   return brokers.length === 0 ? nobody : (brokers.slice() as BrokerId[])
 }

@@ -32,7 +32,7 @@ export interface RegisterBrokerRecord {
   readonly registration: BrokerRegistration
 }
 
-/** Fences or unfences one incarnation, or marks it as shutting down. Ignored for other epochs. */
+/** Fences or unfences one incarnation, or marks it as shutting down. The record is ignored if the epoch differs. */
 export interface BrokerFencingRecord {
   readonly type: 'brokerFencing'
   readonly brokerId: BrokerId
@@ -69,7 +69,7 @@ export interface ConfigRecord {
   readonly type: 'config'
   /** `ConfigResourceType` */
   readonly resourceType: number
-  /** An empty name means the cluster-wide default for brokers. */
+  /** For brokers, an empty name refers to the cluster-wide default. */
   readonly resourceName: string
   readonly key: string
   readonly value: string | undefined
@@ -79,13 +79,13 @@ export function configRecord(type: number, name: string, key: string, value: str
   return { type: 'config', resourceType: type, resourceName: name, key, value }
 }
 
-/** Records that all producer ids below the given one are allocated. */
+/** Marks all producer ids below the given id as allocated. */
 export interface ProducerIdsRecord {
   readonly type: 'producerIds'
   readonly nextProducerId: number
 }
 
-/** Records a node and the directory of its metadata log (KIP-853). Replaces the node's earlier record. */
+/** Registers a node and its metadata log directory (KIP-853). This record replaces any earlier one for the node. */
 export interface QuorumMemberRecord {
   readonly type: 'quorumMember'
   readonly member: QuorumMember

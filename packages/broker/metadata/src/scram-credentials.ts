@@ -8,15 +8,15 @@ import { type ConfigRecord, configRecord } from './records.ts'
  */
 export const SCRAM_RESOURCE_TYPE = 1_002
 
-/** A name that no user can have. The config with this name holds the cluster's secret. */
+/** An invalid user name. The cluster's secret is stored in the config with this name. */
 const nobody = ''
 const secretKey = 'secret'
 
 interface StoredScramCredential extends ScramCredential {
   /**
-   * Chosen when the credential is created. It stays the same when the password changes. This id lets a broker detect
-   * that a user was removed and added again, even if the broker applies both records at once. Credentials that come
-   * from earlier versions, Kafka or the config file have no id.
+   * An id that is chosen when the credential is created and is kept when the password changes. It lets a broker detect
+   * that a user was removed and re-added, even if the broker applies both records at once. Credentials from older
+   * versions, from Kafka or from the config file have no id.
    */
   readonly accountId?: string | undefined
 }

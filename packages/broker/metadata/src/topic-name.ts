@@ -29,8 +29,8 @@ export function topicNameProblem(name: string): string | undefined {
 }
 
 /**
- * Returns the same key for topic names that collide. Metric names do not distinguish "." from "_", so Kafka rejects a
- * topic whose name differs from an existing one only in these characters.
+ * Returns a key that is equal for colliding topic names. Metric names do not distinguish "." from "_", so Kafka rejects
+ * a topic name that differs from an existing name only in these characters.
  */
 export function collisionKey(name: string): string {
   return name.replaceAll('.', '_')

@@ -19,9 +19,9 @@ export interface BrokerRegistration {
   readonly rpcHost: string
   readonly rpcPort: number
   readonly rack: string | undefined
-  /** The id of the data directory, if known (otherwise empty or undefined). A new id means the data is lost. */
+  /** The id of the data directory. Empty or undefined if unknown. A new id means that the old data is lost. */
   readonly storageId?: string
-  /** The broker's `supportedFeatures`. Empty or undefined means the features of the first release. */
+  /** The broker's `supportedFeatures`. If this is empty or undefined, the features of the first release are assumed. */
   readonly features?: string
   /** A fenced broker leads no partition and is in no ISR. */
   readonly fenced: boolean
@@ -77,7 +77,7 @@ export interface MetadataImage extends ConfigurationsImage {
   readonly brokers: ReadonlyMap<BrokerId, BrokerRegistration>
   readonly topics: ReadonlyMap<TopicId, TopicImage>
   readonly nextProducerId: number
-  /** Voters and learners; empty until the first active controller has recorded them. */
+  /** The voters and learners. Empty until the first active controller has recorded them. */
   readonly quorumMembers: ReadonlyMap<BrokerId, QuorumMember>
   /** ACLs keyed by `aclText`. */
   readonly acls: ReadonlyMap<string, Acl>
@@ -91,7 +91,7 @@ export interface MetadataImage extends ConfigurationsImage {
 
 /** The changes made by one batch of records. A broker uses them to update only the affected state. */
 export interface MetadataDelta {
-  /** New or changed partitions, with their state before (undefined if new) and after. */
+  /** The new or changed partitions, with their old and new states. The old state of a new partition is undefined. */
   readonly partitions: readonly { readonly before: PartitionImage | undefined; readonly after: PartitionImage }[]
   readonly removedTopics: readonly TopicImage[]
   /** Brokers that were registered, fenced, unfenced, moved or removed. */

@@ -26,7 +26,10 @@ export class ConditionRefusedError extends BucketError {
   }
 }
 
-/** The longest time in which an upload can still reach the bucket after it seemed to fail or its leader changed. */
+/**
+ * The longest time that an upload can take to reach the bucket after it has apparently failed or after the partition's
+ * leader has changed.
+ */
 export const LATE_UPLOAD_MS = 15 * 60_000
 
 export interface ObjectBody {
@@ -40,7 +43,7 @@ export interface ObjectBody {
 export interface ObjectRange {
   readonly position: number
   readonly length: number
-  /** An optional buffer to read into, which avoids an allocation. It is never modified after the call completes. */
+  /** An optional buffer to read into, to avoid an allocation. The buffer is never modified after the call completes. */
   readonly into?: Buffer
 }
 

@@ -10,7 +10,7 @@ import type { TierServices } from './services.ts'
 export class Catalog {
   readonly #services: TierServices
   readonly #log: PartitionLog
-  /** Maps each key to an object and the offset up to which it matches the log. Undefined until the first listing. */
+  /** The objects by key, each with the offset up to which it matches the log. Undefined until the first listing. */
   #objects: Map<string, Shared> | undefined
   #chain: { readonly startOffset: number; readonly links: readonly Link[] } | undefined
   #listing: Promise<void> | undefined

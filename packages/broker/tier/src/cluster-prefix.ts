@@ -3,7 +3,7 @@ import { type Bucket, BucketError } from './bucket.ts'
 import { type BucketLocation, claimPrefix, directoryOf, type Marker, readMarker, writeMarker } from './marker.ts'
 import { rootedBucket } from './rooted-bucket.ts'
 
-/** How often the marker is re-read. A cluster that comes back after a takeover must soon stop deleting objects. */
+/** How often the marker is re-read. A cluster whose prefix was taken over must quickly stop deleting objects. */
 const MARKER_TTL_MS = 60_000
 
 export interface ClusterPrefixOptions extends BucketLocation {
@@ -12,7 +12,7 @@ export interface ClusterPrefixOptions extends BucketLocation {
   readonly clusterId: () => string | undefined
 }
 
-/** The cluster's configured bucket prefix. Tracks whether this cluster owns it. */
+/** Represents the configured bucket prefix, and tracks whether this cluster owns it. */
 export class ClusterPrefix {
   /** The cluster's part of the bucket. Its methods fail whenever `claim` would fail. */
   readonly bucket: Bucket
@@ -25,7 +25,7 @@ export class ClusterPrefix {
     this.bucket = rootedBucket(options.bucket, async () => this.#directory(await this.claim()))
   }
 
-  /** Claims the prefix if it has no owner, and returns the root. Rejects on a bucket error or a different owner. */
+  /** Claims the prefix if it is unowned, and returns the root. Rejects if the bucket fails or the prefix is taken. */
   claim(): Promise<string> {
     const known = this.#known
     if (known !== undefined && this.#options.clock.monotonicMs() < known.untilMs) return Promise.resolve(known.root)

@@ -1,9 +1,9 @@
 import { bodyOf, type Bucket, BucketError, ConditionRefusedError } from './bucket.ts'
 
-/** How a store handles `If-None-Match: *` when the object exists. */
+/** How an object store handles `If-None-Match: *` when the object already exists. */
 export type ConditionalWrites = 'supported' | 'refused' | 'ignored'
 
-/** Tests conditional writes on a scratch object and then deletes it. Rejects if a request to the bucket fails. */
+/** Tests conditional writes on a scratch object, and then deletes the object. Rejects if a bucket request fails. */
 export async function probeConditionalWrites(bucket: Bucket, key: string): Promise<ConditionalWrites> {
   const body = bodyOf(Buffer.from('probe\n'))
   await bucket.put(key, body)

@@ -13,7 +13,7 @@ interface Expiring {
   readonly signal: AbortSignal
 }
 
-/** How long to wait for followers to save a new log start offset. On timeout, the next round retries. */
+/** How long to wait for followers to persist a new log start offset. After a timeout, the next round tries again. */
 const START_TIMEOUT_MS = 10_000
 
 /** Returns the objects that are below the log start offset, plus any expired objects from a divergent history. */
@@ -63,8 +63,8 @@ export async function expireObjects(expiring: Expiring, startOffset: Offset): Pr
 
 /**
  * After an unclean election, the new leader's log may start with records that a previous leader has deleted. The new
- * leader skips those records only if the start offset in the bucket confirms the deletion. Missing objects are not
- * enough evidence, because the wrong bucket may be configured.
+ * leader skips those records only if the start offset in the bucket confirms the deletion. Missing objects alone do not
+ * prove a deletion, because the broker may be configured with the wrong bucket.
  */
 export async function skipDeleted(expiring: Expiring): Promise<void> {
   const { services, log, catalog } = expiring
@@ -74,7 +74,7 @@ export async function skipDeleted(expiring: Expiring): Promise<void> {
   if (Number(noted?.toString()) >= next) await raiseStart(expiring, Offset(next))
 }
 
-/** A discarded history may have recorded a higher start offset. A restore would then skip records. */
+/** A discarded history may have left a higher start offset in the bucket, which would make a restore skip records. */
 export async function correctStartNote({ services, log, signal }: Expiring): Promise<void> {
   const { bucket } = services.ports
   const noted = await getIfExists(bucket, startKey(log.identity))

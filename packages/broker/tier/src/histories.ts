@@ -7,7 +7,7 @@ import { noteHistory } from './topics/history-notes.ts'
 /** Manages the topic histories in this broker's metadata and their copies in the bucket. */
 export class Histories {
   readonly #ports: Pick<TierPorts, 'bucket' | 'image'>
-  /** The partitions of a topic share one write. */
+  /** All partitions of a topic share a single write of the topic's history. */
   readonly #noted = new Map<TopicId, Promise<void>>()
 
   constructor(ports: Pick<TierPorts, 'bucket' | 'image'>) {

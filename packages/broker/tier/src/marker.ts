@@ -4,7 +4,7 @@ import { bodyOf, type Bucket, BucketError, ConditionRefusedError, getIfExists } 
 export interface Marker {
   /** The id of the cluster that is allowed to write and delete objects under the prefix. */
   readonly owner: string
-  /** The directory that holds the objects. It is named after its first owner's id and keeps that name on takeover. */
+  /** The directory that holds the objects. It is named after the first owner's cluster id, even after a takeover. */
   readonly root: string
 }
 
@@ -32,7 +32,7 @@ export async function readMarker({ bucket, prefix }: BucketLocation): Promise<Ma
   )
 }
 
-/** Writes the marker unless one exists. Returns the marker that is now in the bucket. */
+/** Writes the marker unless one already exists. Returns the marker that is now in the bucket. */
 export async function claimPrefix(place: BucketLocation, wanted: Marker): Promise<Marker> {
   const found = await readMarker(place)
   if (found !== undefined) return found

@@ -7,7 +7,7 @@ export interface BucketCall {
   readonly key: string
 }
 
-/** Injects faults: it can delay a call, fail it before or after it takes effect, or apply it twice. */
+/** Injects faults. It can delay a call, fail the call before or after it takes effect, or perform it twice. */
 export type InterceptCall = <Value>(call: BucketCall, perform: () => Value) => Promise<Value>
 
 export class MemoryBucket implements Bucket {

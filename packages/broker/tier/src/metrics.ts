@@ -32,7 +32,7 @@ interface Moment {
 
 type TopicCounters = Readonly<Record<(typeof COUNTERS)[number], Counter>>
 
-/** A topic has metric series only while this broker leads one of its partitions. */
+/** A topic's metrics exist only while this broker leads at least one of the topic's partitions. */
 export class TierMeters {
   readonly fetchRequests: Counter
   readonly #metrics: Metrics

@@ -25,7 +25,7 @@ export interface TierPorts {
   readonly logger: Logger
   readonly metrics: Metrics
   readonly fileSystem: FileSystem
-  /** The directory that caches data read from the bucket. It is emptied on first use. */
+  /** The cache directory for data that is read from the bucket. The directory is emptied on first use. */
   readonly cacheDirectory: string
   readonly deleteRecords: Replicas['deleteRecords']
 }

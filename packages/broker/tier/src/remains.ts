@@ -8,7 +8,7 @@ import { problemOf, type TierProblem, type TierReport } from './reports.ts'
 import type { TierServices } from './services.ts'
 import { surveyPartition } from './topics/survey-topic.ts'
 
-/** How long a lookup may delay a new leader whose log looks intact. */
+/** How long a bucket lookup may delay a new leader whose log appears to be intact. */
 const OPTIONAL_TIMEOUT_MS = 3000
 const RETRY_MS = 2000
 
@@ -16,7 +16,7 @@ const RETRY_MS = 2000
 export class Remains {
   readonly #services: TierServices
   readonly #onProblem: (log: PartitionLog, problem: TierProblem) => void
-  /** The logs that this broker cannot lead yet, because their bucket lookups are failing. */
+  /** The logs that this broker cannot lead yet, because looking them up in the bucket keeps failing. */
   readonly #waiting = new Map<AbortSignal, { readonly log: PartitionLog; readonly problem: TierProblem }>()
 
   constructor(services: TierServices, onProblem: (log: PartitionLog, problem: TierProblem) => void) {
@@ -72,10 +72,10 @@ export class Remains {
   async #survey({ identity }: PartitionLog, leaderEpoch: number): Promise<PartitionOrigin | undefined> {
     const { lists, ranges, footers, histories } = this.#services
     const listed = await listAll(lists, partitionPrefix(identity))
-    // An object with this epoch or a later one comes from a later leader or from a discarded history.
+    // An object with this epoch or a higher one was uploaded by a later leader or belongs to a discarded history.
     const objects = listed.flatMap((one) => parseObject(one) ?? []).filter(({ lastEpoch }) => lastEpoch < leaderEpoch)
     if (objects.length === 0) return undefined
-    // Keep the gaps so that the leader reports them. Otherwise, retention would delete the objects that precede a gap.
+    // Keep the gaps so that the leader reports them. Otherwise, retention would delete the objects before a gap.
     const options = { bucket: ranges, footers, history: histories.of(identity.topicId), keepsGaps: true }
     const survey = await surveyPartition(identity, objects, options)
     return survey.chain.length === 0 ? undefined : survey

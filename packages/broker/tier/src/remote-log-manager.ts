@@ -28,7 +28,7 @@ export class RemoteLogManager {
 
   readonly coldRecordsOf: ColdRecordsOf = (log) => this.#partitionOf(log)?.reader
 
-  /** The bucket is not accessed until the next round or cold read, so it cannot delay a failover. */
+  /** The bucket cannot delay a failover, because it is not accessed until the next round or cold read. */
   becomeLeader(log: PartitionLog): void {
     this.resign(log)
     this.#led.set(log, undefined)

@@ -42,11 +42,11 @@ export interface TierReport extends LogIdentity {
   readonly toUpload: Backlog & {
     /** Undefined if there is nothing to upload. */
     readonly hold: UploadHold | undefined
-    /** The time at which this leader's current upload backlog started. Segments delayed by configs are ignored. */
+    /** The time at which this leader's upload backlog started. Uploads that a config delays do not count. */
     readonly sinceMs: number | undefined
   }
   readonly toDelete: Backlog
-  /** The size as a fraction of retention.bytes and of local.retention.bytes. Undefined where no limit is set. */
+  /** The size as a fraction of retention.bytes and of local.retention.bytes. Undefined if the limit is unset. */
   readonly retentionUsed: { readonly total: number | undefined; readonly local: number | undefined }
   /** When this leader last uploaded a segment. */
   readonly uploadedMs: number | undefined

@@ -1,6 +1,6 @@
 import type { Bucket } from './bucket.ts'
 
-/** Exposes the keys under a prefix as a bucket. Each operation calls `rootOf`, whose result must end with a slash. */
+/** Exposes the keys under a prefix as a bucket. Each operation calls `rootOf`, which must return a path ending in /. */
 export function rootedBucket(bucket: Bucket, rootOf: () => string | Promise<string>): Bucket {
   return {
     put: async (key, body, options) => bucket.put((await rootOf()) + key, body, options),

@@ -51,7 +51,8 @@ export class TieredPartition {
     this.reader.forgetDeletedDamage()
     this.#isDue = true
     if (!this.#isRunning) void this.#run()
-    // Update the backlog, which grows while a slow bucket delays the round. A failing log reports its own errors.
+    // Update the backlog, because it keeps growing while a slow bucket delays the round. Errors can be ignored here,
+    // since the log reports them itself.
     else this.#checkSegments().catch(() => {})
   }
 

@@ -21,7 +21,7 @@ function lineageIn(image: MetadataStore, term: string, index: number): string {
 
 test.each([
   [first, 49, 'own'],
-  // The backup was taken from a running cluster, so its last term also covers part of the discarded history.
+  // The backup was taken from a running cluster, so the last term in the backup extends into the discarded history.
   [first, 50, 'discarded'],
   [second, 2 ** 41, 'own'],
   [other, 20, 'discarded']

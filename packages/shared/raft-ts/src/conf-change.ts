@@ -37,7 +37,7 @@ function isStep(value: unknown): boolean {
 
 /**
  * Returns the membership after `change` (Raft §6, thesis §4.3). If the change cannot be applied to `conf`, returns the
- * reason. A direct change may affect only one voter, so that every old majority overlaps every new majority.
+ * reason. A direct change must not affect more than one voter, so that every old majority overlaps every new majority.
  */
 export function changedConf(conf: ConfState, change: ConfChange): ConfState | string {
   if (change.steps.length === 0) return isJoint(conf) ? leftJoint(conf) : 'there is no joint configuration to leave'

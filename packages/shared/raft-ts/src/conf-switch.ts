@@ -21,7 +21,7 @@ function applied(conf: ConfState, { index, change }: Core['confChanges'][number]
   return changed
 }
 
-/** Records any membership changes in the entries that the driver is about to apply. */
+/** Tracks any membership changes in the entries that the driver is about to apply. */
 export function noteConfChanges(core: Core, entries: readonly Entry[]): void {
   for (const { kind, index, data } of entries) {
     if (kind === 'config') core.confChanges.push({ index, change: decodeConfChange(data) })
@@ -40,7 +40,7 @@ export function applyConfChanges(core: Core): void {
   ) {
     core.confChanges.shift()
     core.appliedConf = applied(core.appliedConf, next)
-    // While a snapshot is waiting to be written, its membership is already in effect.
+    // The membership of a pending snapshot takes effect before the snapshot is written.
     if (!core.log.isRestoring()) switchConf(core, core.appliedConf)
   }
   maybeLeaveJoint(core)
@@ -80,7 +80,8 @@ function stepDownAfterRemoval(core: Core, leader: LeaderState): void {
     if ((leader.progress.get(id)?.match ?? -1) > (leader.progress.get(best)?.match ?? -1)) best = id
   }
   if (best !== noNode) {
-    // That voter must apply the change before it campaigns, but it may not know yet that the change is committed.
+    // That voter must apply the change before it starts an election, but it may not know yet that the change is
+    // committed.
     broadcastAppend(core, leader)
     askToCampaign(core, best)
   }

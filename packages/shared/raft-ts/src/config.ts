@@ -32,7 +32,7 @@ export interface RaftConfig {
    * Default true.
    */
   readonly voting?: boolean
-  /** The size limit of one append. An append may always carry at least one entry. Default 1 MiB. */
+  /** The maximum size of one append. One entry is always allowed, regardless of its size. Default 1 MiB. */
   readonly appendBytesMax?: number
   /** Maximum number of appends in flight to one member. Default 256. */
   readonly inflightMessagesMax?: number

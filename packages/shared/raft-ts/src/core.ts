@@ -24,7 +24,7 @@ export interface LeaderState {
   readonly progress: Map<NodeId, Progress>
   /** Index of the empty entry that opened the term. */
   readonly termStart: number
-  /** A membership change may be pending at or below this index. New changes wait until the index is applied (R9). */
+  /** A membership change may be pending at or below this index. New changes must wait until it is applied (R9). */
   pendingConfIndex: number
   /** Proposals that are not committed yet. */
   readonly uncommitted: SizedQueue
@@ -41,7 +41,7 @@ type WithoutSender<Message> = Message extends RaftMessage
   ? Omit<Message, 'from' | 'term'> & { readonly term?: number }
   : never
 
-/** A message that the core has created. `send` fills in the sender and, if it is missing, the term. */
+/** A message that the core has created. `send` fills in the sender, and also the term if the message has none. */
 export type Outgoing = WithoutSender<RaftMessage>
 
 /** The state of one member. It is plain data, which the other modules in this directory operate on. */
@@ -57,22 +57,31 @@ export interface Core {
   durableVote: { readonly term: number; readonly vote: NodeId }
   leaderId: NodeId
   state: RoleState
-  /** The active membership. It comes from the applied index, or from a snapshot that is being installed. */
+  /** The active membership. It is the one at the applied index, or the one in a snapshot that is being installed. */
   conf: ConfState
   /** The membership as of the applied index. */
   appliedConf: ConfState
   /** The membership changes that have been handed to the driver to be applied, in order. */
   readonly confChanges: { readonly index: number; readonly change: ConfChange }[]
-  /** The term in which the leader asked this member to campaign. Set while membership changes delay the campaign. */
+  /**
+   * The term in which the leader asked this member to start an election. It is set while the election is waiting for
+   * membership changes to be applied.
+   */
   askedToCampaignIn: number
-  /** Ticks since the last leader contact or campaign start. A leader counts ticks since its last quorum check. */
+  /**
+   * The number of ticks since the last message from the leader or since the start of the election. On a leader, this is
+   * the number of ticks since the last quorum check.
+   */
   electionElapsed: number
   heartbeatElapsed: number
   /** A random value from electionTicks to 2 * electionTicks - 1, redrawn on each role change (Raft §5.2). */
   electionTimeout: number
   /** Multiplies the timeouts for detecting an unresponsive leader or quorum (`RaftNode.setPatience`). */
   patience: number
-  /** The reads forwarded to the leader, keyed by message token. Each has its caller's context and remaining ticks. */
+  /**
+   * The reads that were forwarded to the leader, keyed by message token. Each entry holds the caller's context and the
+   * number of ticks until the read expires.
+   */
   readonly forwardedReads: Map<number, { readonly context: number; ticksLeft: number }>
   nextReadToken: number
   messages: RaftMessage[]
@@ -90,8 +99,8 @@ export function send(core: Core, outgoing: Outgoing): void {
 }
 
 /**
- * A message must not reveal a term or vote that a crash could undo (R6). It also must not acknowledge an entry that a
- * crash could lose (R7). A preVote is exempt, because it promises nothing.
+ * A message must not reveal a term or vote that a crash could undo (R6), and must not acknowledge an entry that a crash
+ * could lose (R7). A preVote is exempt, because it makes no promises.
  */
 function mayLeaveNow(core: Core, message: RaftMessage): boolean {
   if (message.type === 'preVote') return true

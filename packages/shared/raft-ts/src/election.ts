@@ -31,7 +31,7 @@ function startPreVote(core: Core): void {
   concludePreVote(core)
 }
 
-/** Starts a new term and requests votes. With `transfer`, voters may grant them even if the leader is active. */
+/** Starts a new term and requests votes. If `transfer` is true, voters may vote even if they have an active leader. */
 function startElection(core: Core, { transfer }: { readonly transfer: boolean }): void {
   becomeCandidate(core)
   const { lastIndex, lastTerm } = ownEnd(core)
@@ -48,9 +48,9 @@ function otherVoters(core: Core): readonly NodeId[] {
 
 /**
  * Grants the vote to the first candidate in a term (Raft §5.2), provided that the candidate's log is at least as up to
- * date as this member's (§5.4.1). A learner also votes when asked, because it may not know yet that it is a voter. A
- * member that lost its disk refuses to vote, because it may already have voted in this term and may have had a longer
- * log. The message's term equals this member's term. Only a preVote may have a higher term.
+ * date as this member's (§5.4.1). A learner also votes when asked, because it may have become a voter without knowing
+ * it. A member that lost its disk refuses to vote, because it may already have voted in this term and may have had a
+ * longer log. The message has this member's term, except that a preVote may have a higher one.
  */
 export function handleVoteRequest(core: Core, message: PreVoteMessage | VoteMessage): void {
   const { from, term, lastIndex, lastTerm } = message
@@ -95,7 +95,7 @@ function learnCommit(core: Core, { commit = 0, commitTerm = 0 }: PreVoteResponse
   if (commit > 0 && core.log.matches({ index: commit, term: commitTerm })) core.log.commitTo(commit)
 }
 
-/** Counts this member's own vote only once it is durable. Otherwise the member could vote again after a crash (B3). */
+/** Counts this member's own vote only after it is durable. Otherwise a crash could let the member vote twice (B3). */
 export function countOwnVote(core: Core): void {
   const { term, vote } = core.durableVote
   if (term === core.term && vote === core.id) countVote(core, core.id, true)
@@ -128,7 +128,7 @@ export function setVoting(core: Core, voting: boolean): void {
   if (core.state.role !== 'follower') becomeFollower(core, core.term, noNode)
 }
 
-/** Starts the campaign that the leader requested, unless the term has changed in the meantime. */
+/** Starts an election at the leader's request, unless the term has changed since the request. */
 export function campaignIfAsked(core: Core): void {
   if (core.askedToCampaignIn !== core.term || core.state.role !== 'follower' || !mayCampaign(core)) return
   core.askedToCampaignIn = 0

@@ -21,9 +21,9 @@ export function stepLeader(core: Core, leader: LeaderState, message: RaftMessage
     case 'heartbeatResponse':
       progress.heard()
       return handleHeartbeatResponse(core, leader, { message, progress })
-    // Ignore responses from a finished election. Also ignore messages that only a second leader in this term could
-    // send. A second leader (R1) is only possible if a member lost its disk and forgot its vote. In that case, this
-    // leader's quorum prevails.
+    // Ignore responses from a finished election. Also ignore messages that could only come from a second leader in this
+    // term. A second leader (R1) can exist only if a member lost its disk and forgot its vote. In that case, this
+    // leader's quorum takes precedence.
     case 'preVote':
     case 'preVoteResponse':
     case 'vote':
@@ -61,8 +61,8 @@ function handleRejection(core: Core, { message, progress }: AppendResponse): voi
   const { hintIndex, hintTerm } = message
   const hint = hintTerm > 0 ? core.log.lastOfTerm({ index: hintIndex, term: hintTerm }).index : hintIndex
   const isNews = progress.rejected(message.index, hint)
-  // This is most likely a stale response. But it is also possible that the member has lost its log and now rejects
-  // entries that it once acknowledged. Another append will show which is the case.
+  // This is most likely a stale response. However, the member may instead have lost its log and be rejecting entries
+  // that it previously acknowledged. Send another append to find out.
   if (isNews || progress.state === 'replicate') sendAppend(core, message.from, progress)
 }
 

@@ -3,16 +3,16 @@ import type { ConfState, Entry, HardState, Snapshot } from './types.ts'
 /** The state from which a node starts. */
 export interface InitialState {
   readonly hardState: HardState
-  /** The membership at `confStateIndex`; later changes are read from the log. */
+  /** The membership at `confStateIndex`. Later changes are read from the log. */
   readonly confState: ConfState
   /** The snapshot's index; 0 in a new group. */
   readonly confStateIndex: number
 }
 
 /**
- * The core's synchronous view of the durable log. The driver maintains it. It contains at least everything that
- * `persisted` has acknowledged, and may also contain the writes of later Readies. Invariant: firstIndex() <=
- * lastIndex() + 1.
+ * The core's synchronous view of the durable log. The driver keeps this view up to date. The view contains at least
+ * everything that `persisted` has acknowledged, and may also contain the writes of later Readies. Invariant:
+ * firstIndex() <= lastIndex() + 1.
  */
 export interface LogStorage {
   initialState(): InitialState

@@ -7,9 +7,10 @@ import { type ConfState, type Entry, type HardState, noNode, type Snapshot } fro
 /** The initial contents of a MemoryLog: the state loaded from storage, or just the members of a new group. */
 export interface MemoryLogOptions {
   /**
-   * The initial membership of the group. All initial members must use the same value. Omit it on a member that will be
-   * added later. The membership is stored as an empty snapshot at index 1 and term 1, so that later members receive it.
-   * Entries therefore start at index 2. Pass this option at every start until a real snapshot exists.
+   * The initial membership of the group. All initial members must use the same value. Omit this option on a member that
+   * will be added later. The membership is stored as an empty snapshot at index 1 and term 1, so that it is sent to
+   * members that join later. As a result, entries start at index 2. Pass this option at every start until a real
+   * snapshot exists.
    */
   readonly confState?: ConfState | undefined
   readonly hardState?: HardState | undefined
@@ -21,7 +22,7 @@ export interface MemoryLogOptions {
 
 const emptyConf: ConfState = { voters: [], votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false }
 
-/** An in-memory LogStorage. The driver fills it at restart, and calls `persist` after each durable Ready. */
+/** An in-memory LogStorage. The driver populates it on restart, and calls `persist` after each Ready is durable. */
 export class MemoryLog implements LogStorage {
   private hardState: HardState
   private latest: Snapshot
@@ -98,8 +99,9 @@ export class MemoryLog implements LogStorage {
   }
 
   /**
-   * Replaces the log with a snapshot of the local state machine. Keeps `keepEntries` earlier entries for members that
-   * lag slightly. The snapshot's index must be applied. Its confState must be the node's membership at that index.
+   * Replaces the log with a snapshot of the local state machine. Retains `keepEntries` earlier entries for members that
+   * lag slightly. The entry at the snapshot's index must already be applied. The snapshot's confState must be the
+   * node's membership at that index.
    */
   compact(options: { readonly snapshot: Snapshot; readonly keepEntries?: number }): void {
     const { snapshot, keepEntries = 0 } = options
@@ -121,8 +123,8 @@ function firstSnapshot(confState: ConfState): Snapshot {
 
 function startBefore(entries: readonly Entry[], snapshot: Snapshot): { readonly index: number; readonly term: number } {
   const first = entries[0]
-  // We know the term of the entry before `first` only if the snapshot ends at that entry. Otherwise `first` itself has
-  // to serve as the predecessor of the kept entries.
+  // The term of the entry before `first` is known only if the snapshot ends at that entry. Otherwise, `first` itself
+  // has to serve as the predecessor of the retained entries.
   if (first === undefined || first.index > snapshot.index) return { index: snapshot.index, term: snapshot.term }
   return { index: first.index, term: first.term }
 }

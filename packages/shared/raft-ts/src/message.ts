@@ -3,13 +3,13 @@ import type { Entry, NodeId, Snapshot } from './types.ts'
 interface Envelope {
   readonly from: NodeId
   readonly to: NodeId
-  /** The sender's term. In a preVote and in a response that grants one, it is the term that the candidate proposes. */
+  /** The sender's term. A preVote, and a response that grants it, carry the candidate's proposed term instead. */
   readonly term: number
 }
 
 /**
- * Asks whether the receiver would grant its vote. It changes no state on either side, so that an isolated member does
- * not drive up the term (thesis §9.6).
+ * Asks whether the receiver would grant its vote. This message changes no state on either side, so an isolated member
+ * cannot drive up the term (thesis §9.6).
  */
 export interface PreVoteMessage extends Envelope {
   readonly type: 'preVote'
@@ -18,10 +18,10 @@ export interface PreVoteMessage extends Envelope {
 }
 
 /**
- * The voter's commit position. A candidate that has this exact entry may commit it too. Without the hint, a candidate
- * might never win, just because it missed a commit notification. This happens if the entry demoted the leader. The old
- * leader then no longer considers itself a voter, but it still rejects candidates with shorter logs. If the fields are
- * absent or 0, there is no hint.
+ * The voter's commit position. A candidate that has this exact entry can commit it too. Without this hint, a candidate
+ * that missed a commit notification might never win. This happens if the entry demoted the leader, because the old
+ * leader no longer considers itself a voter but still rejects candidates with shorter logs. If the fields are absent or
+ * 0, there is no hint.
  */
 interface CommitHint {
   readonly commit?: number
@@ -57,9 +57,9 @@ export interface AppendMessage extends Envelope {
 }
 
 /**
- * If the append was accepted, the sender's durable log matches the leader's up to `index`. If it was rejected, `index`
- * is the rejected prevIndex, and the leader may skip to `hintIndex`. That is the largest index in the sender's log
- * whose term (`hintTerm`) is at most the rejected prevTerm.
+ * If the append was accepted, the sender's durable log matches the leader's log up to `index`. If it was rejected,
+ * `index` is the rejected prevIndex, and the leader can skip back to `hintIndex`. `hintIndex` is the last index in the
+ * sender's log whose term (`hintTerm`) is at most the rejected prevTerm.
  */
 export interface AppendResponseMessage extends Envelope {
   readonly type: 'appendResponse'

@@ -1,6 +1,6 @@
 import type { NodeId } from './types.ts'
 
-/** A pending read. The member must first confirm that it was still the leader when the read arrived (thesis §6.4). */
+/** A read that waits until the member confirms that it was still the leader when the read arrived (thesis §6.4). */
 export interface PendingRead {
   readonly from: NodeId
   readonly context: number
@@ -15,7 +15,7 @@ export interface PendingRead {
  * previous round, so a single exchange serves many reads.
  */
 export class PendingReads {
-  /** The last round that was sent. */
+  /** The last heartbeat round that was sent. */
   round = 0
   private queue: PendingRead[] = []
 
@@ -27,7 +27,7 @@ export class PendingReads {
     this.queue.push({ ...read, round: this.round + 1 })
   }
 
-  /** Whether any reads are waiting for a round that has not been sent yet. */
+  /** Whether any reads are waiting for a heartbeat round that has not been sent yet. */
   needsRound(): boolean {
     return (this.queue.at(-1)?.round ?? 0) > this.round
   }

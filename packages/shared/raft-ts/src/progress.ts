@@ -23,7 +23,7 @@ export class Progress {
   pendingSnapshot = 0
   /** If true, no appends are sent until the member responds to an append or a heartbeat. */
   paused = false
-  /** True if the member has responded since the last quorum check. It starts as true to give new members time. */
+  /** True if the member has responded since the last quorum check. New members start out as active. */
   active = true
   ticksSinceHeard = 0
   /** The latest read round that the member has acknowledged. */
@@ -78,7 +78,7 @@ export class Progress {
     return this.inflight.count >= inflightMessagesMax || this.inflight.bytes >= inflightBytesMax
   }
 
-  /** Records that an append with `count` entries was sent. */
+  /** Notes that an append with `count` entries was sent. */
   sent(append: { readonly count: number; readonly bytes: number; readonly commit: number }): void {
     this.sentCommit = append.commit
     if (this.state === 'probe') {
@@ -101,7 +101,7 @@ export class Progress {
     return commit > this.sentCommit && this.sentCommit < this.next - 1
   }
 
-  /** Records that the member accepted the entries up to `index`. Returns false if that was already known. */
+  /** Notes that the member has accepted the entries up to `index`. Returns false if this was already known. */
   accepted(index: number): boolean {
     if (index < this.match || (index === this.match && this.state !== 'probe')) return false
     this.match = index
@@ -115,8 +115,8 @@ export class Progress {
   }
 
   /**
-   * Records that the member rejected an append whose previous index was `refused`. Its log may match up to `hint`.
-   * Returns false for a stale response to an older append.
+   * Handles the member's rejection of an append whose previous index was `refused`. The member's log may match up to
+   * `hint`. Returns false for a stale response to an older append.
    */
   rejected(refused: number, hint: number): boolean {
     if (refused === this.match && refused > 0 && this.state !== 'snapshot')
@@ -134,8 +134,9 @@ export class Progress {
   }
 
   /**
-   * If a member rejects entries that it once acknowledged, it has lost part or all of its log. Committed entries stay
-   * committed, but the member does not count toward a quorum until it acknowledges them again (see KAFKA-12181).
+   * If a member rejects entries that it previously acknowledged, it has lost part or all of its log. Committed entries
+   * stay committed, but the member does not count toward a quorum until it acknowledges those entries again (see
+   * KAFKA-12181).
    */
   private lostItsLog(hint: number): boolean {
     this.match = 0

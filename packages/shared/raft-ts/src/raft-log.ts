@@ -72,12 +72,12 @@ export class RaftLog {
     return last.term > lastTerm || (last.term === lastTerm && last.index >= this.lastIndex())
   }
 
-  /** Returns as many entries as fit into `bytesMax`, starting at `from`. Returns at least one if any exists. */
+  /** Returns as many entries as fit in `bytesMax`, starting at `from`. Returns at least one entry if there are any. */
   from(from: number, bytesMax: number): readonly Entry[] {
     return this.slice(from, this.lastIndex() + 1, bytesMax)
   }
 
-  /** Returns the entries `from` .. `to` - 1, limited to `bytesMax`. Always returns at least one entry. */
+  /** Returns the entries in the range [from, to), up to `bytesMax` bytes. Always returns at least one entry. */
   slice(from: number, to: number, bytesMax: number): readonly Entry[] {
     if (from >= to) return []
     const { offset } = this.unstable
@@ -111,7 +111,7 @@ export class RaftLog {
   }
 
   /**
-   * Returns the largest position up to `index` whose term is at most `term`. If another log has `term` at `index`, it
+   * Returns the last position at or before `index` whose term is at most `term`. Another log that has `term` at `index`
    * cannot match this log beyond that position. For index 0, the result is (0, 0).
    */
   lastOfTerm({ index, term }: Position): Position {
@@ -123,7 +123,7 @@ export class RaftLog {
     return { index: 0, term: 0 }
   }
 
-  /** Advances the commit index. It never decreases (R8). */
+  /** Advances the commit index. The commit index never decreases (R8). */
   commitTo(index: number): void {
     if (index <= this.committed) return
     const lastIndex = this.lastIndex()
@@ -160,7 +160,10 @@ export class RaftLog {
     return this.handedOut < this.applicableTo() && this.applying.bytes < bytesMax
   }
 
-  /** Returns the next committed, locally durable entries (B5), unless `bytesMax` bytes are still unapplied. */
+  /**
+   * Returns the next entries that are committed and locally durable (B5). Returns nothing while `bytesMax` bytes are
+   * still waiting to be applied.
+   */
   handOut(bytesMax: number): readonly Entry[] {
     if (!this.hasCommitted(bytesMax)) return []
     const entries = this.slice(this.handedOut + 1, this.applicableTo() + 1, bytesMax - this.applying.bytes)
@@ -179,7 +182,7 @@ export class RaftLog {
     this.applying.freeUpTo(index)
   }
 
-  /** The `config` entries in `from` .. `to` - 1. */
+  /** Returns the `config` entries between `from` (inclusive) and `to` (exclusive). */
   configEntries(from: number, to: number): readonly Entry[] {
     const found: Entry[] = []
     for (let at = from; at < to;) {

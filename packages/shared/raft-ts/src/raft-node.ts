@@ -28,13 +28,13 @@ import {
 
 /**
  * One member of a Raft group, implemented as a state machine without I/O. Feed it ticks, messages and requests. After
- * each input, take the Ready and process it. All methods are synchronous. None of them is reentrant.
+ * each input, take the Ready and process it. All methods are synchronous and non-reentrant.
  */
 export class RaftNode {
   private readonly core: Core
   private readonly reported: Reported
 
-  /** Starts or restarts from the contents of `config.log`. Throws if the log is not in a valid state. */
+  /** Initializes the node from the contents of `config.log`. Throws if the log is not in a valid state. */
   constructor(config: RaftConfig) {
     this.core = startCore(resolveConfig(config), config)
     this.reported = { number: 0, hardState: hardStateOf(this.core), softState: softStateOf(this.core) }
@@ -47,7 +47,7 @@ export class RaftNode {
     else tickFollower(this.core)
   }
 
-  /** Handles a message from another member. Ignores stale messages and messages addressed to someone else. */
+  /** Handles a message from another member. Ignores stale messages and messages that are addressed to other members. */
   step(message: RaftMessage): void {
     step(this.core, message)
   }
@@ -63,8 +63,9 @@ export class RaftNode {
   }
 
   /**
-   * Requests a linearizable read, locally or through the leader. Each accepted read appears in exactly one Ready,
-   * either as a ReadState with its context or in readsDropped. The caller should retry a dropped read.
+   * Requests a linearizable read, either locally or through the leader. Each accepted read appears in exactly one
+   * Ready. It appears as a ReadState with its context, or in readsDropped if it was dropped. The caller should retry a
+   * dropped read.
    */
   readIndex(context: number): RequestResult {
     return this.result(startRead(this.core, { context }))
@@ -91,9 +92,9 @@ export class RaftNode {
   }
 
   /**
-   * Multiplies two timeouts by `factor` (at least 1): how long a follower tolerates a silent leader, and how long a
-   * leader tolerates a silent quorum. Use this if heartbeats arrive late because the machine or network is slow. The
-   * factor may change at any time.
+   * Multiplies two timeouts by `factor` (at least 1): how long a follower waits to hear from the leader, and how long a
+   * leader waits to hear from a quorum. Use this if heartbeats arrive late because the machine or network is slow. The
+   * factor can be changed at any time.
    */
   setPatience(factor: number): void {
     invariant(factor >= 1, 'the election timeout factor must be at least 1', { factor })
@@ -101,8 +102,8 @@ export class RaftNode {
   }
 
   /**
-   * Forgets the leader, for example because the connection to it broke. This member may then grant votes. It starts a
-   * campaign when its election timeout expires.
+   * Forgets the current leader, for example after losing the connection to it. This member can grant votes from then
+   * on, and starts an election when its election timeout expires.
    */
   forgetLeader(): void {
     if (this.core.state.role !== 'follower') return
@@ -118,8 +119,8 @@ export class RaftNode {
   }
 
   /**
-   * Reports whether the snapshot message to `id` was delivered. Every snapshot message needs one report, unless a newer
-   * snapshot to the same member has superseded it.
+   * Reports whether the snapshot message to `id` was delivered. Call this once for every snapshot message, unless a
+   * newer snapshot has since been sent to the same member.
    */
   reportSnapshot(id: NodeId, ok: boolean): void {
     if (this.core.state.role !== 'leader') return
@@ -127,8 +128,8 @@ export class RaftNode {
     if (progress?.state !== 'snapshot') return
     if (!ok) progress.pendingSnapshot = 0
     progress.becomeProbe()
-    // If the snapshot was delivered, the member responds after installing it. If not, the next heartbeat response
-    // triggers a retry.
+    // If the snapshot was delivered, the member will respond after installing it. Otherwise, the next heartbeat
+    // response triggers a retry.
     progress.paused = true
   }
 
@@ -142,12 +143,12 @@ export class RaftNode {
     return hasReady(this.core, this.reported)
   }
 
-  /** Returns the pending work. The node assumes that the driver has started processing it. */
+  /** Returns the pending work. From this point on, the node assumes that the driver is processing that work. */
   takeReady(): Ready {
     return takeReady(this.core, this.reported)
   }
 
-  /** Reports that a Ready and all earlier ones are durable. Their snapshots must already be installed. */
+  /** Reports that a Ready and all earlier Readies are durable. Any snapshots in them must already be installed. */
   persisted({ ready }: Persisted): void {
     const taken = this.reported.number
     invariant(ready <= taken, 'a Ready was persisted before it was taken', { ready, taken })

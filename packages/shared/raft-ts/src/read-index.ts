@@ -5,10 +5,10 @@ import { reachedByQuorum } from './quorum.ts'
 import { type DropReason, type NodeId, noNode } from './types.ts'
 
 /**
- * Starts a linearizable read without writing to the log (thesis §6.4). The leader records its commit index, confirms
- * its leadership with a quorum, and responds. The read index is never below the first entry of the leader's term.
- * Everything that earlier leaders committed precedes that entry, even if this leader's commit index does not show it
- * yet.
+ * Starts a linearizable read without writing to the log (thesis §6.4). The leader notes its commit index, confirms its
+ * leadership with a quorum, and responds. The read index is never below the first entry of the leader's term. That
+ * entry follows everything that earlier leaders committed, even if this leader's commit index does not reflect those
+ * commits yet.
  */
 export function startRead(core: Core, request: { readonly context: number }): DropReason | undefined {
   if (core.state.role === 'leader')
@@ -68,7 +68,7 @@ export function dropReads(core: Core): void {
   for (const { from, context } of core.state.reads.takeAll()) if (from === core.id) core.readsDropped.push(context)
 }
 
-/** Expires reads whose response appears to be lost. */
+/** Expires pending reads whose responses appear to have been lost. */
 export function tickReads(core: Core): void {
   for (const [token, read] of core.forwardedReads) {
     read.ticksLeft -= 1

@@ -25,13 +25,13 @@ export interface Ready {
   readonly softState: SoftState | undefined
   /** The hard state to persist, or undefined if it is unchanged. */
   readonly hardState: HardState | undefined
-  /** False if only `hardState.commit` changed. The write may then stay in a buffer, but must not be reordered. */
+  /** False if only `hardState.commit` changed. In that case the write can be buffered, but must not be reordered. */
   readonly mustSync: boolean
   readonly entries: readonly Entry[]
   readonly snapshot: Snapshot | undefined
   /** Messages that depend only on state that is already durable. */
   readonly messages: readonly RaftMessage[]
-  /** Messages that depend on a vote, entry or term in this Ready or an earlier one. They wait until it is durable. */
+  /** Messages that must wait until a vote, entry or term in this Ready or an earlier one is durable. */
   readonly messagesAfterPersist: readonly RaftMessage[]
   /** The entries that are both committed and durable on this member. */
   readonly committedEntries: readonly Entry[]

@@ -17,7 +17,7 @@ export function sendEntries(core: Core, to: NodeId, progress: Progress): void {
   while (trySendAppend(core, to, progress, { evenEmpty: false })) if (progress.state !== 'replicate') return
 }
 
-/** Sends one append. If the required entries are compacted, sends a snapshot. Returns whether anything was sent. */
+/** Sends one append, or a snapshot if the required entries have been compacted. Returns whether anything was sent. */
 function trySendAppend(core: Core, to: NodeId, progress: Progress, options: { readonly evenEmpty: boolean }): boolean {
   if (progress.isPaused()) return false
   const prevIndex = progress.next - 1
@@ -72,7 +72,7 @@ export function advanceCommit(core: Core, leader: LeaderState): boolean {
   return true
 }
 
-/** Updates the leader's own progress to the last index that is durable locally. */
+/** Advances the leader's own progress to the last index that is durable on its disk. */
 export function acknowledgeOwnLog(core: Core, leader: LeaderState): void {
   const own = leader.progress.get(core.id)
   if (own === undefined || !own.accepted(core.log.durable)) return

@@ -11,7 +11,7 @@ import { type NodeId, noNode } from './types.ts'
 
 const noData = new Uint8Array(0)
 
-/** The first step of every role change. A vote only applies to its term, so a new term starts without one (R6). */
+/** The first step of every role change. A vote is valid for only one term, so a new term clears the vote (R6). */
 function enterTerm(core: Core, term: number): void {
   invariant(term >= core.term, 'the term must not decrease', { from: core.term, to: term })
   if (term > core.term) {

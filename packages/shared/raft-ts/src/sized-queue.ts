@@ -1,19 +1,19 @@
-/** All byte limits add this overhead to each entry, so that they also bound the number of empty entries. */
+/** This overhead is added to the size of each entry, so that byte limits also bound the number of empty entries. */
 const ENTRY_OVERHEAD_BYTES = 16
 
-/** Returns the number of bytes that an entry counts against the limits. */
+/** Returns the size of an entry for the purpose of the byte limits. */
 export function entryBytes(entry: { readonly data: Uint8Array }): number {
   return entry.data.byteLength + ENTRY_OVERHEAD_BYTES
 }
 
-/** Returns the total number of bytes that the entries count against the limits. */
+/** Returns the total size of the entries for the purpose of the byte limits. */
 export function totalBytes(entries: readonly { readonly data: Uint8Array }[]): number {
   let bytes = 0
   for (const entry of entries) bytes += entryBytes(entry)
   return bytes
 }
 
-/** Returns `entries[from]` .. `entries[to - 1]`, limited to `bytesMax`. Always returns at least one entry. */
+/** Returns the entries in the range [from, to), up to `bytesMax` bytes. Always returns at least one entry. */
 export function sliceWithin<Item extends { readonly data: Uint8Array }>(
   entries: readonly Item[],
   { from, to, bytesMax }: { readonly from: number; readonly to: number; readonly bytesMax: number }

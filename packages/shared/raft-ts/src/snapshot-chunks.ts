@@ -3,7 +3,7 @@ import type { NodeId } from './types.ts'
 
 /** A chunk of a snapshot message, for transports that cannot carry an entire snapshot in one message. */
 export interface SnapshotChunk {
-  /** The message without its data. It is the same in every chunk. */
+  /** The snapshot message without the snapshot data. Every chunk carries the same message. */
   readonly message: SnapshotMessage
   /** The position of `data` within the snapshot. */
   readonly offset: number

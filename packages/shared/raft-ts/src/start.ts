@@ -47,10 +47,10 @@ export function startCore(config: ResolvedConfig, { log: storage, applied }: Raf
 }
 
 /**
- * Returns the initial commit and applied indexes. An entry is committed if it is in a snapshot or has been applied. A
- * membership change is also committed if another change follows it, because a leader proposes a change only after the
- * previous one is committed and applied (R9). Without this rule, a member that lost its commit index could campaign
- * with a membership that is two changes old.
+ * Returns the initial commit index and applied index. An entry is committed if it is in a snapshot or has been applied.
+ * A membership change is also known to be committed if another change follows it, because a leader proposes a change
+ * only after the previous one is committed and applied (R9). Without this rule, a member that lost its commit index
+ * could start an election with a membership that is two changes out of date.
  */
 function startIndexes(
   storage: LogStorage,

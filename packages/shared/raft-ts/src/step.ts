@@ -85,7 +85,8 @@ function stepFollower(core: Core, message: RaftMessage): void {
       return handleTimeoutNow(core, message)
     case 'readIndexResponse':
       return handleReadIndexResponse(core, message)
-    // These messages are meant for a leader, and this member is no longer one. Election messages are handled earlier.
+    // These messages are meant for a leader, but this member is no longer the leader. Election messages have already
+    // been handled.
     case 'appendResponse':
     case 'heartbeatResponse':
     case 'readIndex':

@@ -23,7 +23,10 @@ export function continueTransfer(core: Core, leader: LeaderState, from: NodeId):
   if (leader.progress.get(from)?.match === core.log.lastIndex()) askToCampaign(core, from)
 }
 
-/** Aborts a slow transfer. Transfers have their own timer, so repeated requests cannot postpone the quorum check. */
+/**
+ * Aborts a leadership transfer that takes too long. Transfers have their own timer, so that repeated transfer requests
+ * cannot postpone the quorum check.
+ */
 export function tickTransfer(core: Core, leader: LeaderState): void {
   if (leader.transferee === noNode) return
   leader.transferElapsed += 1

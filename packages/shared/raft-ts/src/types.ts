@@ -66,13 +66,13 @@ export interface ConfChangeStep {
 }
 
 /**
- * How a membership change is carried out. `auto` changes a single voter directly. For larger changes, it behaves like
- * `joint`. `joint` always enters a joint configuration and exits it automatically. `jointExplicit` stays in the joint
- * configuration until the caller proposes a ConfChange that has no steps.
+ * How a membership change is applied. `auto` applies a change of a single voter directly, and behaves like `joint` for
+ * larger changes. `joint` always enters a joint configuration and exits it automatically. `jointExplicit` stays in the
+ * joint configuration until the caller proposes a ConfChange without steps.
  */
 export type ConfChangeTransition = 'auto' | 'joint' | 'jointExplicit'
 
-/** A proposed membership change. If it has no steps, it exits the joint configuration. */
+/** A proposed membership change. A change without steps exits the joint configuration. */
 export interface ConfChange {
   readonly steps: readonly ConfChangeStep[]
   readonly transition: ConfChangeTransition
@@ -133,8 +133,8 @@ export interface Dropped {
 }
 
 /**
- * The proposal was appended as the entries `firstIndex` to `lastIndex` in `term`. It is committed if a Ready delivers
- * these indexes with the same term. It is lost if any of them has a different term.
+ * The proposal was appended in `term` as the entries from `firstIndex` to `lastIndex`. The proposal is committed if a
+ * Ready delivers those entries with the same term. It is lost if any of them has a different term.
  */
 export interface Proposed {
   readonly ok: true
@@ -145,7 +145,7 @@ export interface Proposed {
 
 export type ProposeResult = Proposed | Dropped
 
-/** The result of a request. If it was accepted, its outcome is reported later. */
+/** The result of a request. The outcome of an accepted request is reported later. */
 export type RequestResult = { readonly ok: true } | Dropped
 
 /** The mode in which a leader replicates to a member. See `progress.ts`. */

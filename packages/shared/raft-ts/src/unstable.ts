@@ -77,7 +77,7 @@ export class Unstable {
     }
   }
 
-  /** Records that the Ready numbered `ready` contains `hardState` and the result of nextWrites(). */
+  /** Notes that `hardState` and the result of nextWrites() were handed to the driver in Ready number `ready`. */
   writesTaken(ready: number, hardState: Write['hardState']): void {
     const { entries, snapshot } = this.nextWrites()
     if (entries.length === 0 && snapshot === undefined && hardState === undefined) return
@@ -97,8 +97,8 @@ export class Unstable {
         this.durable = installed.index
         this.snapshot = undefined
       }
-      // Entries after a pending snapshot have no durable predecessor yet. That is safe, because the snapshot's own
-      // write completes first.
+      // The entries that follow a pending snapshot do not have a durable predecessor yet. This is safe, because the
+      // snapshot write completes first.
       if (write.stableTo > 0) this.durable = Math.max(this.durable, write.stableTo)
       hardState = write.hardState ?? hardState
     }

@@ -2,7 +2,7 @@ import type { NodeId } from './types.ts'
 
 export interface Write {
   readonly ready: number
-  /** The index of the last valid entry in the write, or 0 if there is none. It decreases if entries are overwritten. */
+  /** The index of the write's last valid entry, or 0 if there is none. Overwriting entries lowers this index. */
   stableTo: number
   /** Index of the snapshot that the write installs, or 0 if there is none. */
   readonly snapshotIndex: number
@@ -10,12 +10,12 @@ export interface Write {
 }
 
 /**
- * The writes that the driver has started but not acknowledged, in order.
+ * The writes that the driver has started but not yet acknowledged, in order.
  *
- * Entries may be overwritten while their write is in progress. They may even come back with the same index and term if
- * a later leader restores them. In that case, acknowledging the first write must not mark the restored entries as
- * durable. Overwritten entries are therefore removed from the pending writes. When a write is acknowledged, only its
- * remaining entries become durable.
+ * Entries can be overwritten while they are being written. They can even reappear with the same index and term if a
+ * later leader restores them. In that case, the acknowledgement of the first write must not mark the restored entries
+ * as durable. For this reason, overwritten entries are removed from the pending writes. When a write is acknowledged,
+ * only its remaining entries become durable.
  */
 export class Writes {
   private pending: Write[] = []
@@ -24,7 +24,7 @@ export class Writes {
     this.pending.push(write)
   }
 
-  /** Records that the entries from `index` onward were overwritten or replaced by a snapshot. */
+  /** Notes that the entries from `index` onward were overwritten or were replaced by a snapshot. */
   overwrittenFrom(index: number): void {
     for (const write of this.pending) write.stableTo = Math.min(write.stableTo, index - 1)
   }

@@ -192,7 +192,7 @@ describe('a snapshot that a member needs', () => {
     hear(3)
     work()
     expect(sent.at(-1)).toBe('snapshot')
-    // Once the snapshot is delivered, appends wait until the member has installed it and responded.
+    // After the snapshot is delivered, no appends are sent until the member has installed it and responded.
     member.node.reportSnapshot(3, true)
     member.node.propose([new Uint8Array(1)])
     work()

@@ -6,8 +6,9 @@ import { SimCluster, type SimClusterOptions } from './support/sim-cluster.ts'
 import type { SimNode } from './support/sim-node.ts'
 
 /**
- * One event in a schedule. A number selects a member or message, modulo the count. `leader` restricts the choice to the
- * current leaders, if there are any. `side` is a bit set of the members on one side of a network partition.
+ * One event in a schedule. A number selects a member or a message, modulo the number of candidates. `leader` restricts
+ * the choice to the current leaders, if there are any. `side` is a bit set of the members on one side of a network
+ * partition.
  */
 type Event =
   | {
@@ -112,8 +113,8 @@ function run(group: SimCluster, event: Event): void {
 }
 
 /**
- * Advances the members on one side of a network partition. `elect` first makes their leader time out. `replaceDisk`
- * performs the operator's steps for replacing a lost disk on that side.
+ * Advances the members on one side of a network partition. With `elect`, one of these members starts an election
+ * first. With `replaceDisk`, the operator's steps for replacing a lost disk are performed on that side.
  */
 function runOnSide(group: SimCluster, event: Extract<Event, { side: number }>): void {
   const members = group.members.filter((_, position) => (event.side >> position) % 2 === 1)

@@ -15,7 +15,7 @@ describe('bugs found in other implementations', () => {
     const member = new LoneMember()
     member.node.step(appendFrom2({ from: 2, term: 2, entries: entriesOf([2]) }))
     member.take()
-    // A second leader overwrites entry 2/2, and a third leader restores it. All three writes are in progress.
+    // A second leader overwrites entry 2/2, and a third leader restores it. All three writes are still in progress.
     member.node.step(appendFrom2({ from: 3, term: 3, entries: entriesOf([3]) }))
     member.take()
     member.node.step(appendFrom2({ from: 2, term: 4, entries: entriesOf([2]), commit: 2 }))

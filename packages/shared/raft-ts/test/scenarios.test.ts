@@ -4,7 +4,7 @@ import { Scenario } from './support/scenario.ts'
 
 /**
  * Each file under scenarios/ contains comments and commands. The expected output of each command follows a `----` line.
- * REWRITE=1 replaces it with the actual output. Review the diff before you accept it.
+ * Set REWRITE=1 to replace the expected output with the actual output, and review the diff before you accept it.
  */
 const directory = new URL('scenarios/', import.meta.url)
 const separator = '----'

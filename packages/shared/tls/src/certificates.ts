@@ -77,7 +77,7 @@ async function loadTrusted(values: StoreValues, readFile: ReadFile): Promise<rea
 const both = (one: string, other: string): StoreError =>
   new StoreError(`${one} and ${other} are both set: remove one of them`)
 
-/** Java selects the key that suits each client. Gregor always uses the first key. */
+/** Java selects a suitable key for each client. Gregor always uses the first key. */
 function firstOf(store: StoreContent): Identity {
   const [identity] = store.identities()
   if (identity !== undefined) return identity

@@ -18,7 +18,10 @@ interface Part {
   readonly canBeEmpty: boolean
 }
 
-/** Java's predefined character classes, without brackets. Only horizontal and vertical whitespace go beyond ASCII. */
+/**
+ * Java's predefined character classes, without brackets. Only the classes for horizontal and vertical whitespace
+ * include non-ASCII characters.
+ */
 const namedClasses: Readonly<Record<string, string>> = {
   ...Object.fromEntries(
     'Lower Upper ASCII Alpha Digit Alnum Punct Graph Print Blank Cntrl XDigit Space'.split(' ').flatMap((name) => [
@@ -150,7 +153,7 @@ class Translator {
     if (this.#flags.has('i') && /^p\{(?:Lower|Upper|L[lut])\}/i.test(name)) {
       throw new Error(`\\${name} is not supported together with the flag i`)
     }
-    // RE2 shares Java's names for Unicode categories such as \p{L}. It rejects Java's other property names.
+    // RE2 and Java use the same names for Unicode categories such as \p{L}. RE2 rejects Java's other property names.
     return namedClasses[name] ?? `\\${name}`
   }
 

@@ -42,7 +42,7 @@ export interface ListenerTlsOptions {
   readonly refuseNew?: (next: Certificates, tls: ListenerTls) => string | undefined
 }
 
-/** The certificates in use. They are always replaced together. */
+/** The certificates that are in use. A reload replaces all of them at once. */
 interface Loaded extends Certificates {
   readonly own: Identity
   readonly parameters: TlsParameters
@@ -117,7 +117,7 @@ export class ListenerTls {
     await this.refresh()
   }
 
-  /** Reloads the certificates if their files or settings changed. Keeps the old ones if the new ones are unusable. */
+  /** Reloads the certificates if their files or settings have changed, unless the new certificates are unusable. */
   async refresh(): Promise<void> {
     const { listener, logger, clock } = this.#options
     try {

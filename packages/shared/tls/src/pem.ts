@@ -6,7 +6,7 @@ export interface PemBlock {
   readonly text: string
 }
 
-/** Splits PEM text into blocks. Restores the line breaks that a config value lacks, because OpenSSL needs them. */
+/** Splits PEM text into blocks. OpenSSL needs line breaks, so they are restored if a config value has none. */
 export function pemBlocks(text: string): PemBlock[] {
   return Array.from(text.matchAll(block), ([whole, label = '', content = '']) => {
     // Keys in OpenSSL's legacy encrypted format have headers, whose line breaks must be preserved.

@@ -45,7 +45,7 @@ const macDigests: Readonly<Record<string, Digest>> = {
 const SEQUENCE_TAG = 0x30
 const Purpose = { key: 1, iv: 2, mac: 3 } as const
 
-/** Throws a StoreError for an unknown algorithm. A wrong password causes another error or, rarely, returns garbage. */
+/** Throws a StoreError for an unknown algorithm. A wrong password usually throws too, but can produce garbage. */
 export function decrypt(algorithm: DerValue, data: Buffer, password: string): Buffer {
   const [id, parameters] = derValues(algorithm.content)
   if (oidText(id!.content) === pbes2) return decryptPbes2(parameters!, data, password)

@@ -11,7 +11,7 @@ const Oid = {
   certificateBag: '1.2.840.113549.1.12.10.1.3',
   /** Links a key to its certificate. */
   localKeyId: '1.2.840.113549.1.9.21',
-  /** The attribute with which Java marks a certificate as trusted, rather than merely part of a chain. */
+  /** Java uses this attribute to mark a certificate as trusted, as opposed to just being part of a chain. */
   trusted: '2.16.840.1.113894.746875.1.1'
 } as const
 
@@ -24,8 +24,8 @@ interface Bag {
 const fieldsOf = ({ content }: DerValue): DerValue[] => derValues(content)
 
 /**
- * Reads a PKCS12 store (RFC 7292). This also works for stores from old JDKs, whose encryption OpenSSL rejects. Node
- * could open newer files itself, but it would trust every certificate in them. Entries other than private keys and
+ * Reads a PKCS12 store (RFC 7292), including stores from old JDKs that use encryption that OpenSSL rejects. Node could
+ * open newer stores itself, but it would trust every certificate in them. Entries other than private keys and
  * certificates are ignored.
  */
 export function readPkcs12Store(bytes: Buffer, passwords: StorePasswords): StoreContent {
@@ -58,7 +58,7 @@ function openBags(bytes: Buffer, password: string | undefined): Bag[] {
     return fieldsOf(derValues(content)[0]!).flatMap((part) => bagsOf(part, password ?? ''))
   } catch (cause) {
     if (cause instanceof StoreError) throw cause
-    // Verifying the MAC takes as long as decrypting, so it is verified only to explain a failure.
+    // Verifying the MAC takes as long as decrypting the store, so verify it only to explain a failure.
     if (macData !== undefined && macMatches(macData, content, password ?? '') === true) {
       throw new StoreError('cannot be read, although its password is correct: convert it to PEM', { cause })
     }

@@ -12,8 +12,8 @@ const ruleText = /\s*(?:(DEFAULT)|RULE:((?:\\.|[^\\/])*)\/((?:\\.|[^\\/])*)\/([L
 const lineBreak = /[\n\r\u0085\u2028\u2029]/
 
 /**
- * Compiles `ssl.principal.mapping.rules` (KIP-371). The mapping uses the first rule that matches the whole subject. If
- * a rule might not give the same principal as in Kafka, throws an Error that names the rule.
+ * Compiles `ssl.principal.mapping.rules` (KIP-371). The mapping uses the first rule that matches the whole subject.
+ * Throws an Error that names the rule if a rule might produce a different principal than it does in Kafka.
  */
 export function compileMappingRules(text: string): NameMapping {
   const rules: NameMapping[] = []
@@ -77,8 +77,8 @@ function compilePattern(pattern: string): CompiledPattern {
 type ReplacementPart = string | number
 
 /**
- * Parses the syntax of Java's Matcher.replaceAll: `$1`, `${name}` and backslash escapes. A reference to a missing group
- * is an error, because Kafka would then reject all clients or give them all the same name.
+ * Parses the replacement syntax of Java's Matcher.replaceAll: `$1`, `${name}` and backslash escapes. A reference to a
+ * missing group is an error, because with such a rule Kafka would reject all clients or give them all the same name.
  */
 function parseReplacement(replacement: string, { pattern, regex, groupNumbers }: CompiledPattern): ReplacementPart[] {
   const groupCount = regex.groupCount()
@@ -86,7 +86,7 @@ function parseReplacement(replacement: string, { pattern, regex, groupNumbers }:
   return [...tokens].flatMap(([token, escaped, digits, name]): ReplacementPart[] => {
     if (token === '$') throw new Error(`in the replacement ${replacement}, $ must be followed by a number or by {name}`)
     if (digits === undefined && name === undefined) return [escaped ?? token]
-    // Digits are consumed as long as the group exists: with one group, $10 means group 1 followed by a zero.
+    // Consume digits as long as they name an existing group. With one group, $10 means group 1 followed by a zero.
     let length = digits?.length ?? 0
     while (length > 1 && Number(digits!.slice(0, length)) > groupCount) length--
     const group = digits === undefined ? groupNumbers.get(name!) : Number(digits.slice(0, length))

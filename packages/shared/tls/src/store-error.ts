@@ -1,4 +1,4 @@
-/** Explains how to fix an unusable store. The message completes a sentence that starts with the store's name. */
+/** Thrown if a store is unusable. The message explains the fix and is worded to follow the store's name. */
 export class StoreError extends Error {
   override readonly name = 'StoreError'
 }

@@ -52,7 +52,8 @@ const byteStringTags: ReadonlySet<number> = new Set([0x0c, 0x13, 0x14, 0x16, 0x1
 function textOf({ tag, content }: DerValue): string | undefined {
   if (tag === BMP_STRING_TAG && content.length % 2 === 0) return Buffer.from(content).swap16().toString('utf16le')
   if (!byteStringTags.has(tag)) return undefined
-  // Old certificate authorities use Latin-1. Decoding that as UTF-8 would make Müller and Möller the same user.
+  // Old certificate authorities use Latin-1. If such names were decoded as UTF-8, Müller and Möller would be the same
+  // user.
   return content.toString(isUtf8(content) ? 'utf8' : 'latin1')
 }
 

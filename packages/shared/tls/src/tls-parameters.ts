@@ -51,7 +51,7 @@ export function tlsParameters(
   }
 }
 
-/** Only pre-1.3 TLS cipher suites name their key exchange, as in TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256. */
+/** Only cipher suites from before TLS 1.3 name their key exchange, as in TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256. */
 const versionOf = (suite: string): Version => (suite.includes('_WITH_') ? 'TLSv1.2' : 'TLSv1.3')
 
 /** Java uses the IANA names of cipher suites. OpenSSL uses them for TLS 1.3, but has its own names for TLS 1.2. */

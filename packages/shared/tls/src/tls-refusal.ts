@@ -1,7 +1,7 @@
 export interface TlsRefusal {
-  /** The metric label, from a small fixed set. */
+  /** The metric label. Its values come from a small fixed set. */
   readonly reason: string
-  /** The log text, which says what the client did and how to fix it. */
+  /** The log message, which describes what the client did wrong and how to fix it. */
   readonly what: string
 }
 

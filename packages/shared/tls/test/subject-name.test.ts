@@ -24,7 +24,7 @@ test.each([
   expect(subjectName(new X509Certificate(pem))).toBe(expected)
 })
 
-// JDK 25 gives the same names.
+// JDK 25 produces the same names.
 test.each([
   ['BMPString', 0x1e, Buffer.from('Mü€', 'utf16le').swap16(), 'CN=Mü€'],
   ['T61String', 0x14, Buffer.from('Müller', 'latin1'), 'CN=Müller'],

@@ -41,12 +41,12 @@ const REPORT_INTERVAL_MS = 300_000
 /** The maximum age of a report that is used for planning. */
 const REPORT_AGE_MAX_MS = 60_000
 const ROUND_INTERVAL_MS = 10_000
-/** The delay between the end of a move and the next round. Moves that end close together then trigger one round. */
+/** The delay between the end of a move and the next round. Moves that end close together share one round. */
 const FOLLOW_UP_DELAY_MS = 200
 const MOVES_PER_PLAN = 100
-/** This number is small, because each leader change makes clients look up the new leader. */
+/** This limit is low, because each leader change forces clients to look up the new leader. */
 const LEADERS_PER_PLAN = 5
-/** The number of leader changes per request when a broker is leaving. As in a shutdown, all leaders move at once. */
+/** The number of leader changes per request for a departing broker. As in a shutdown, they all happen at once. */
 const LEADERS_AWAY_PER_PLAN = 1_000
 /** The length of one time slice when the balancer plans for many partitions. */
 const SLICE_MS = 3
@@ -106,7 +106,7 @@ export class Balancer {
     return { state, reason, moving, moves: moves.map(describe), notes, stuck }
   }
 
-  /** Returns the replicas that prevent brokers from leaving. `moves` are the next planned moves. */
+  /** Returns the replicas that prevent brokers from leaving the cluster. `moves` holds the next planned moves. */
   async #stuck(cluster: BalanceCluster, moves: readonly Move[]): Promise<StuckReplica[]> {
     const planned = new Set(moves.map(({ partition }) => keyOf(partition)))
     const stuck: StuckReplica[] = []
@@ -114,7 +114,8 @@ export class Balancer {
       if (state !== 'leaving') continue
       for (const replica of await this.#runInSlices(unplaceable(cluster, broker))) {
         const { partition, reason } = replica
-        // Such a replica will move to a worse rack or host. The plan may omit its move merely because the plan is full.
+        // Such a replica will eventually move to a worse rack or host. Its move may be missing from the plan only
+        // because the plan is full.
         const mayFollow = (reason.kind === 'racks' || reason.kind === 'hosts') && moves.length === MOVES_PER_PLAN
         if (mayFollow || planned.has(keyOf(partition))) continue
         const text = explainUnplaceable(replica)
@@ -180,7 +181,7 @@ export class Balancer {
     // A broker that stays down is eventually treated as leaving the cluster, even if the metadata does not change.
     const isAnyAway = [...cluster.brokers].some(({ state }) => state === 'away')
     if ((!mayBalance && !isAnyLeaving) || movesBlocker(this.#options.active.core.state) !== undefined) {
-      // The obstacle may clear without a metadata change.
+      // The obstacle may go away without any metadata change.
       this.#isStale = this.#isEnabled || isAnyLeaving || isAnyAway
       return
     }
@@ -212,7 +213,7 @@ export class Balancer {
     })
   }
 
-  /** Cancels moves whose target brokers are down or leaving, since they would never finish. */
+  /** Cancels moves whose target brokers are down or leaving, since such moves would never finish. */
   async #cancelLostMoves(): Promise<void> {
     const { active, clock, logger } = this.#options
     const lost = lostMoves(active.core.state, { nowMs: clock.monotonicMs(), activeSinceMs: this.#sinceMs }).filter(

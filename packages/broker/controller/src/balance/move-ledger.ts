@@ -18,7 +18,7 @@ export const keyOf = ({ topicId, partition }: Pick<PartitionImage, 'topicId' | '
 export class MoveLedger {
   readonly #own = new Map<PartitionKey, Copy>()
 
-  /** Adopts the moves of earlier balancers. A manually placed replica is moved only off a draining or dead broker. */
+  /** Adopts earlier balancers' moves. A manually placed replica moves only if its broker is draining or dead. */
   constructor(image: MetadataImage, wallMs: number) {
     const mayLeave = (id: BrokerId): boolean => isDraining(image, id) || image.brokers.get(id)?.fenced !== false
     for (const [topicId, moving] of image.reassignments) {
@@ -55,7 +55,7 @@ export class MoveLedger {
     return false
   }
 
-  /** Returns whether any move has ended, and whether partitions were changed by anything other than the balancer. */
+  /** Returns whether any move has ended, and whether anything other than the balancer has changed a partition. */
   note(delta: MetadataDelta, image: MetadataImage): { readonly ended: boolean; readonly foreign: boolean } {
     let [ended, foreign] = [false, false]
     for (const { before, after } of delta.partitions) {

@@ -6,7 +6,7 @@ export interface BalanceReport {
   readonly moves: readonly PlannedMove[]
   /** Explains why the brokers remain unbalanced, if no further move would help. */
   readonly notes: readonly string[]
-  /** Replicas that have to leave their broker but currently cannot be placed anywhere else. */
+  /** Replicas that must move off their brokers but currently cannot be placed anywhere else. */
   readonly stuck: readonly StuckReplica[]
 }
 

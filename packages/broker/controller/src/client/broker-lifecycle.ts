@@ -113,7 +113,7 @@ export class BrokerSession implements BrokerLifecycle {
     this.#connect()
   }
 
-  /** Called after applying changes that the controller may be waiting for. */
+  /** Called after this broker has applied changes that the controller may be waiting for. */
   applied(): void {
     if (this.#epoch >= 0) this.#heartbeat()
   }
@@ -240,7 +240,7 @@ export class BrokerSession implements BrokerLifecycle {
         cordoned: isCordoned()
       }
     })
-    // The response schedules the next heartbeat. If no response arrives, this timer resends the heartbeat.
+    // The next heartbeat is scheduled when the response arrives. If there is no response, this timer sends it again.
     this.#later(heartbeatIntervalMs, () => this.#heartbeat())
   }
 

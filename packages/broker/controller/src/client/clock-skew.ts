@@ -9,15 +9,15 @@ export interface Skew {
 }
 
 /**
- * Compares this host's clock with the time in the active controller's heartbeat responses. The controller read its
- * clock between request and response, so the uncertainty is half of the round trip.
+ * Compares this host's clock with the time in the active controller's heartbeat responses. The controller reads its
+ * clock at some point between the request and the response, so the uncertainty is half the round-trip time.
  */
 export class ClockSkew {
-  /** The send time of the heartbeat whose response is expected next, or undefined if unknown. */
+  /** The time at which the outstanding heartbeat was sent, or undefined if unknown. */
   #requestedMs: number | undefined
   #loggedMs: number | undefined
 
-  /** Records that a heartbeat was sent. `nowMs` must be monotonic. */
+  /** Notes that a heartbeat was sent. `nowMs` must come from a monotonic clock. */
   asked(nowMs: number): void {
     this.#requestedMs ??= nowMs
   }

@@ -180,7 +180,7 @@ export class RetryingControllerClient implements ControllerClient {
 
 interface RequestOptions extends Pick<ForwardOptions, 'onResent'> {
   readonly what: string
-  /** Returns a reason to give up if there is no point in waiting for a controller. */
+  /** Returns the reason for aborting the request if there is no point in waiting for a controller. */
   readonly abortReason?: (() => string | undefined) | undefined
   readonly timeoutMs: number
 }

@@ -1,6 +1,6 @@
 import type { BrokerId, Scheduler } from '@gregor/base'
 
-/** Tracks which node this node believes to be the quorum leader. Callers can wait for the leader to change. */
+/** Tracks the quorum leader as seen by this node. Callers can wait for the leader to change. */
 export class LeaderTracker {
   readonly #scheduler: Scheduler
   readonly #current: () => BrokerId

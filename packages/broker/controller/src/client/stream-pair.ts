@@ -1,6 +1,6 @@
 import type { PeerStream, StreamEnd } from '@gregor/rpc'
 
-// Captured up front, so that a test cannot stall in-process brokers by installing fake timers later.
+// Save a reference up front, so that a test cannot stall in-process brokers by installing fake timers later.
 const { queueMicrotask } = globalThis
 
 type Handlers<Incoming> = Parameters<PeerStream<never, Incoming>['listen']>[0]

@@ -104,7 +104,7 @@ function alterOne(
     const [first = partition] = records.filter((record) => record.type === 'partition')
     return { outcome: responseOf(change, ErrorCode.NONE, first), records }
   }
-  // If a leader omits itself from the ISR, its disk has failed. It resigns and is no longer eligible to lead.
+  // A leader omits itself from the ISR when its disk has failed. The leader then resigns and is no longer eligible.
   const changed = isr.includes(partition.leader) ? { isr } : { isr, wiped: partition.leader }
   const record = changePartition(partition, changed, partitionRules(state, partition, topicRule))
   const records = record === undefined ? [] : [record]

@@ -13,7 +13,7 @@ export interface BrokerSession {
   readonly openedMs: number
   heardMs: number
   appliedIndex: number
-  /** A fenced broker is unfenced once it has applied this index. By then it knows all decisions that it missed. */
+  /** A fenced broker is unfenced once it has applied this index, which covers every change that it missed. */
   catchUpIndex: number
   /** True if the broker is too low on disk space to accept produced records. */
   lacksRoom: boolean
@@ -23,7 +23,7 @@ export interface BrokerSession {
   logEnds?: ReportedLogEnds
 }
 
-/** Sessions do not survive a controller failover. The new active controller starts one for every broker. */
+/** Sessions do not survive a controller failover. The new active controller starts a new session for every broker. */
 export class BrokerSessions {
   readonly #sessions = new Map<BrokerId, BrokerSession>()
 

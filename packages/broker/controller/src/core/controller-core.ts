@@ -16,13 +16,13 @@ import { electMissingLeaders, repairPartitions } from './repair.ts'
 import type { ControllerState, OperationContext } from './state.ts'
 import { beginTerm } from './tier/tier-changes.ts'
 
-/** A gap between ticks that exceeds this means that the process was paused. Heartbeats missed then are ignored. */
+/** A longer gap between ticks means that the process was paused. Heartbeats missed during a pause are ignored. */
 const TICK_GAP_MAX_MS = 1_000
 
 /**
- * The decision logic of the active controller. It has its own image, which runs ahead of the committed metadata:
- * `proposed` replays an operation's records as soon as they are appended to the log. Each leader term gets a new
- * instance.
+ * The decision logic of the active controller. This class has its own metadata image, which runs ahead of the committed
+ * metadata, because `proposed` replays an operation's records as soon as they are appended to the log. A new instance
+ * is created for each term as leader.
  */
 export class ControllerCore {
   readonly state: ControllerState
@@ -94,7 +94,7 @@ export class ControllerCore {
     }
   }
 
-  /** Performs one task that is due. Call it repeatedly until it returns no records. */
+  /** Performs one task that is due. Call this method repeatedly until it returns no records. */
   tick(): Operation<void> {
     return (state, context) => {
       const { nowMs } = context

@@ -4,7 +4,7 @@ import type { ControllerState, OperationContext } from './state.ts'
 
 const INTERVAL_MS = 3_600_000
 
-/** Unpins manually placed partitions once the balancer may move them again. */
+/** Unpins manually placed partitions when their pins expire, so that the balancer can move them again. */
 export class EndedPlacements {
   #nextMs = 0
 

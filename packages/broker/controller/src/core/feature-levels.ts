@@ -19,14 +19,14 @@ import type { ControllerState } from './state.ts'
 export interface Blocker {
   /** The node's name in messages, such as 'Broker 2'. */
   readonly node: string
-  /** Undefined if the version is unknown: the voter is not a broker, and this controller has never heard from it. */
+  /** Undefined if the node is a voter without a broker and has never reported its version to this controller. */
   readonly levels: LevelRange | undefined
   readonly remedy: string
 }
 
 /**
- * Returns the initial feature levels of a new cluster. Such a cluster never needs to be downgraded to an earlier
- * version. During discovery, the initial voters learn which features the others support.
+ * Returns the initial feature levels of a new cluster. A new cluster never needs to support a downgrade. The initial
+ * voters learn each other's supported features during discovery.
  */
 export function foundingLevels(
   { memberFeatures }: ControllerState,
@@ -42,8 +42,8 @@ export function foundingLevels(
 }
 
 /**
- * Raises a feature to the level that a request needs, unless the level is already high enough. Levels are raised only
- * on first use. Until then, the cluster can be downgraded to the previous version.
+ * Raises a feature to the level that a request needs, unless the level is already high enough. A level is raised only
+ * when it is first needed, so that the cluster can be downgraded to the previous version until then.
  */
 export function raiseFeature(
   state: ControllerState,

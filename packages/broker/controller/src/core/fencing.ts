@@ -4,7 +4,7 @@ import { changePartition } from './partition-change.ts'
 import { canLead, type ControllerState } from './state.ts'
 import { partitionRules, topicRules } from './topic-rules.ts'
 
-/** Fences a broker and removes it from all ISRs and leader positions. */
+/** Fences a broker, removes it from all ISRs and takes away all of its leaderships. */
 export function fence(state: ControllerState, broker: BrokerRegistration): MetadataRecord[] {
   return [...withdraw(state, broker.id), fencingRecord(broker, { fenced: true })]
 }
@@ -27,7 +27,7 @@ export function unfence(state: ControllerState, broker: BrokerRegistration): Met
   return records
 }
 
-/** Returns the records that remove a broker from all ISRs and from all leader positions. */
+/** Returns the records that remove a broker from all ISRs and take away all of its leaderships. */
 function withdraw(state: ControllerState, broker: BrokerId): PartitionRecord[] {
   const rules = topicRules(state.image, state.config)
   const mayLead = (other: BrokerId): boolean => other !== broker && canLead(state, other)

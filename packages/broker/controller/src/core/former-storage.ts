@@ -2,14 +2,15 @@ import { type BrokerEpoch, type BrokerId, NO_BROKER, type TopicId } from '@grego
 import type { BrokerRegistration, ConfigRecord, MetadataStore, PartitionImage } from '@gregor/metadata'
 
 /**
- * If a broker registers with a different storage id, it has lost its disk or was started without its volume. The volume
- * may return, so the metadata records which leaderless partitions were waiting for it. This is stored as configs of a
- * resource type that earlier versions preserve but ignore, one resource per broker, storage and topic.
+ * If a broker registers with a different storage id, it has either lost its disk or been started without its volume.
+ * Because the volume may come back, the metadata tracks which leaderless partitions were waiting for it. This
+ * information is stored as configs of a resource type that older versions preserve but ignore. There is one resource
+ * for each combination of broker, storage and topic.
  */
 const RESOURCE_TYPE = 1_021
 const key = 'partitions'
 
-/** A replica on the former storage. It is valid until another broker becomes the leader in a new leader epoch. */
+/** A replica on the previous storage. It stays valid until another broker becomes leader in a new leader epoch. */
 interface FormerReplica {
   readonly leaderEpoch: number
   /** True if this was an eligible leader replica (KIP-966). False if it was the last known leader. */
@@ -27,7 +28,7 @@ function record(resourceName: string, replicas: FormerReplicas | undefined): Con
   return { type: 'config', resourceType: RESOURCE_TYPE, resourceName, key, value: replicas && JSON.stringify(replicas) }
 }
 
-/** Records which partitions are waiting for the storage of `former`, a registration that is about to be replaced. */
+/** Returns records that list the partitions waiting for the storage of `former`, the registration being replaced. */
 export function rememberStorage(image: MetadataStore, former: BrokerRegistration): ConfigRecord[] {
   const topics = new Map<TopicId, FormerReplicas>()
   for (const { topicId, partition, leader, leaderEpoch, elr, lastKnownElr } of image.partitionsOf(former.id)) {
@@ -41,8 +42,8 @@ export function rememberStorage(image: MetadataStore, former: BrokerRegistration
 }
 
 /**
- * Returns what was recorded about the storage that a registering broker uses. `forget` removes that record. It also
- * removes the broker's other records if no partition is waiting for their storage.
+ * Returns the stored information about a registering broker's storage. `forget` removes that information. It also
+ * removes the information about the broker's other storage, unless a partition is waiting for that storage.
  */
 export function recallStorage(
   image: MetadataStore,

@@ -6,7 +6,7 @@ import { changePartition } from './partition-change.ts'
 import type { ControllerState } from './state.ts'
 import { partitionRules, topicRules } from './topic-rules.ts'
 
-/** Describes the last time that Apache Kafka ran on a broker, before `gregor migrate` imported its directories. */
+/** Describes the last run of Apache Kafka on a broker before `gregor migrate` imported the broker's directories. */
 export interface KafkaRun {
   /** The incarnation id in the imported metadata (`kafkaIncarnationId`). */
   readonly incarnationId: string
@@ -15,9 +15,9 @@ export interface KafkaRun {
 }
 
 /**
- * The imported metadata says which replicas are complete, but that is true only of the directories that Kafka last used
- * on this broker. Without this check, a replica could be elected from an empty directory, a backup or another cluster's
- * directory.
+ * The imported metadata says which replicas are complete. That information is valid only for the directories that Kafka
+ * last used on this broker. Without this check, a replica could become leader even though its directory is empty, was
+ * restored from a backup or belongs to another cluster.
  */
 export function wrongDirectories(awaited: BrokerRegistration, run: KafkaRun | undefined): Refusal | undefined {
   if (run?.incarnationId === awaited.incarnationId) return undefined
@@ -34,8 +34,8 @@ export function wrongDirectories(awaited: BrokerRegistration, run: KafkaRun | un
 }
 
 /**
- * An imported partition waits for its last leader, which has the longest log and is its only eligible replica. The
- * other replicas that have every committed record are listed in `lastKnownElr`. Brokers that shut down cleanly take
+ * An imported partition waits for its last leader, which has the longest log and is the only eligible replica.
+ * `lastKnownElr` lists the other replicas that have every committed record. Brokers that shut down cleanly take
  * precedence over a broker that was killed (KIP-966).
  */
 export function giveWay(state: ControllerState, killed: BrokerId): PartitionRecord[] {

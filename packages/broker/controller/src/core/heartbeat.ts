@@ -29,7 +29,10 @@ export type HeartbeatResponse =
   | { readonly ok: true; readonly fenced: boolean; readonly mayShutDown: boolean }
   | { readonly ok: false; readonly refusal: Refusal }
 
-/** Extends the session and unfences the broker once it has caught up. In a shutdown, moves its leaders elsewhere. */
+/**
+ * Extends the session, and unfences the broker once it has caught up. If the broker is shutting down, moves its
+ * leaderships to other brokers.
+ */
 export function heartbeat(
   state: ControllerState,
   request: HeartbeatRequest,
@@ -70,7 +73,7 @@ function live(state: ControllerState, broker: BrokerRegistration, session: Broke
   return { records, response: { ok: true, fenced: broker.fenced && !back, mayShutDown: false } }
 }
 
-/** A broker may stop once it no longer leads any partition and has applied that metadata change. */
+/** A broker may stop once it has applied the metadata change that removed its last leadership. */
 function shutDown(
   state: ControllerState,
   broker: BrokerRegistration,

@@ -23,9 +23,9 @@ export interface Move {
 }
 
 /**
- * Returns the records that start a reassignment, or that complete it if the ISR is sufficient (KIP-455). Removing a
- * replica always starts a new leader epoch, because the replica deletes its log. Otherwise the leader could readmit the
- * replica based on stale progress.
+ * Returns the records that start a reassignment (KIP-455). If the ISR is already sufficient, the records complete the
+ * reassignment. Removing a replica always starts a new leader epoch, because the removed replica deletes its log.
+ * Without a new epoch, the leader could readmit the replica based on stale progress.
  */
 export function movePartition(state: ControllerState, move: Move): readonly MetadataRecord[] {
   const { partition, reassignment, rules } = move
@@ -54,8 +54,8 @@ function isSameMove(left: Reassignment | undefined, right: Reassignment | undefi
 }
 
 /**
- * A reassignment completes once all new replicas are in sync and enough target replicas are in sync to accept writes.
- * (Kafka requires only one.) When the replication factor is lowered, all target replicas must be in sync.
+ * A reassignment completes once all new replicas are in sync and the ISR has enough target replicas to accept writes.
+ * (Kafka requires only one.) If the replication factor is being lowered, all target replicas must be in sync.
  */
 function mayComplete({ reassignment, isr, rules }: Move): boolean {
   const { original, target } = reassignment
@@ -68,8 +68,8 @@ function mayComplete({ reassignment, isr, rules }: Move): boolean {
 }
 
 /**
- * Completes the reassignments that are ready after a config change or controller failover. Stops when one metadata log
- * entry is full. Normally, a reassignment is completed by an ISR change instead.
+ * Completes the reassignments that can finish after a config change or a controller failover. Returns at most as many
+ * records as fit in one metadata log entry. Normally, an ISR change completes a reassignment.
  */
 export function completeMoves(state: ControllerState): MetadataRecord[] {
   const rules = topicRules(state.image, state.config)

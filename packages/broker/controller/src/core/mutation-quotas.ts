@@ -10,7 +10,7 @@ import {
 } from '@gregor/metadata'
 import { ApiKey, ErrorCode } from '@gregor/protocol'
 
-/** Maps each API covered by the quota to its first version that allows a topic to be rejected. */
+/** For each API that the quota covers, the first version in which the response can reject a topic. */
 const strictVersions: ReadonlyMap<number, number> = new Map([
   [ApiKey.CreateTopics, 6],
   [ApiKey.DeleteTopics, 5],
@@ -26,7 +26,7 @@ export interface MutationRequest {
 
 /**
  * Limits how many partitions clients may create and delete per second (`controller_mutation_rate`, KIP-599). As in
- * Kafka, the active controller counts them in token buckets, which are reset by a controller failover.
+ * Kafka, the active controller tracks usage in token buckets. A controller failover resets the buckets.
  */
 export class MutationQuotas {
   readonly #image: MetadataStore
@@ -76,7 +76,7 @@ export class MutationQuotas {
     return isStrict ? 0 : Math.max(waitMs + costMs, 0)
   }
 
-  /** Forgets token buckets that are full again, because there is no limit on the number of client ids. */
+  /** Drops the token buckets that have refilled, because the number of client ids is unbounded. */
   #forgetPaid(nowMs: number): void {
     for (const [sharedBy, paidMs] of this.#paidMs) if (paidMs <= nowMs) this.#paidMs.delete(sharedBy)
   }
@@ -107,8 +107,8 @@ export class MutationAllowance {
   }
 
   /**
-   * Charges a change to the quota, or rejects the change if the quota was already exceeded. Old clients do not know
-   * that error code, so their changes are applied and they are throttled afterwards.
+   * Charges a change to the quota, or rejects the change if the quota was already exceeded. Old clients do not know the
+   * error code for this, so the controller applies their changes and throttles them afterwards.
    */
   take(change: Change): { readonly code: number; readonly message: string } | undefined {
     const waitMs = Math.min(Math.ceil(this.#take(change)), WAIT_MS_MAX)

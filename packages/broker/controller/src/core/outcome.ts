@@ -11,21 +11,24 @@ export interface RequestOrigin {
   readonly principal: string
 }
 
-/** Records to commit, and the response to send afterwards. */
+/** The records to commit, and the response to send after the commit. */
 export interface Outcome<Response> {
   readonly records: readonly MetadataRecord[]
   readonly response: Response
-  /** The remainder of a long request, which runs later and produces the response. */
+  /** The remainder of a long request. It runs later and produces the response. */
   readonly rest?: Operation<Response>
 }
 
-/** The maximum number of records per client request, as in Kafka. They all fit into one metadata log entry. */
+/** The maximum number of records per client request, as in Kafka. This many records fit in one metadata log entry. */
 export const REQUEST_RECORDS_MAX = 10_000
 
-/** A slice of a long request ends after this many records, so that applying them does not block the event loop. */
+/** A slice of a long request ends after this many records, so that applying one slice does not block the event loop. */
 export const SLICE_RECORDS_MAX = 50
 
-/** Maximum records per metadata log entry. A slice always fits, even if it ends with the largest possible topic. */
+/**
+ * The maximum number of records per metadata log entry. An entry can hold a full slice, even one that ends with the
+ * largest possible topic.
+ */
 export const ENTRY_RECORDS_MAX = REQUEST_RECORDS_MAX + SLICE_RECORDS_MAX
 
 /** Returns the index of the last log entry that `records` will occupy if they start at `context.index`. */

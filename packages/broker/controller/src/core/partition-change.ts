@@ -15,13 +15,13 @@ export interface PartitionChange {
   readonly replicas?: readonly BrokerId[]
   /** Defaults to the current ISR. */
   readonly isr?: readonly BrokerId[]
-  /** A broker that may be missing acknowledged records. It can lead only after catching up, or as a last resort. */
+  /** A broker that may be missing acknowledged records. Until it catches up, it is elected only as a last resort. */
   readonly untrusted?: BrokerId | undefined
-  /** A broker whose log is lost. It may lead only after it has caught up. */
+  /** A broker that has lost its log. The broker cannot become leader until it has caught up. */
   readonly wiped?: BrokerId | undefined
-  /** If true, the first replica takes precedence over the current leader. */
+  /** If true, the first replica is chosen as leader in preference to the current leader. */
   readonly preferred?: boolean
-  /** Start a new leader epoch even if the leader is unchanged, because its view of the followers is outdated. */
+  /** Start a new leader epoch even if the leader is unchanged, because the leader's view of its followers is stale. */
   readonly newEpoch?: boolean
   /** Start a new partition epoch even if nothing else changes, so that the leader notices a related change. */
   readonly newVersion?: boolean
@@ -63,8 +63,8 @@ export function changePartition(
 }
 
 /**
- * While fewer than min.insync.replicas are in sync, the high watermark does not advance. Replicas that leave the ISR
- * during that time still have every committed record, and stay eligible to lead (KIP-966).
+ * The high watermark does not advance while the ISR is smaller than min.insync.replicas. Replicas that leave the ISR
+ * during that time still have every committed record, so they remain eligible for leadership (KIP-966).
  */
 function nextMembership(
   partition: PartitionImage,
@@ -80,7 +80,7 @@ function nextMembership(
   const elr = were.filter((broker) => !isr.includes(broker) && trusted(broker))
   const known = partition.lastKnownElr.filter((broker) => broker !== change.wiped && replicas.includes(broker))
   if (isr.length > 0 || elr.length > 0 || known.length > 0) return { isr, elr, lastKnownElr: known }
-  // No remaining replica is known to be complete, so wait for the last leader.
+  // No remaining replica is known to have the complete log, so wait for the last leader.
   const last = replicas.includes(leader) ? leader : were[0]
   return { isr, elr, lastKnownElr: last === undefined || last === change.wiped ? [] : [last] }
 }

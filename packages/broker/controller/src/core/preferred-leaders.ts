@@ -6,7 +6,7 @@ import { changePartition } from './partition-change.ts'
 import { canTakeOver, type ControllerState } from './state.ts'
 import { partitionRules, topicRules } from './topic-rules.ts'
 
-/** The delay after a broker last rejoined an ISR. It lets the broker regain leadership of all partitions at once. */
+/** How long to wait after a broker last rejoined an ISR, so that it can regain all of its leaderships at once. */
 const PREFERRED_RETURN_DELAY_MS = 1_000
 
 type RebalanceConfig = Pick<BrokerConfigValues, 'leader.imbalance.check.interval.seconds'>
@@ -18,7 +18,7 @@ const checkIntervalMs = (config: RebalanceConfig): number => config['leader.imba
  * rejoins the ISR, and periodically for all partitions.
  */
 export class PreferredLeaders {
-  /** Maps each preferred leader that has rejoined an ISR to the time at which it gets its partitions back. */
+  /** For each preferred leader that has rejoined an ISR, the time at which leadership moves back to it. */
   readonly #returning = new Map<BrokerId, number>()
   #checkAllAtMs: number
 

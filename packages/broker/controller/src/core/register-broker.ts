@@ -29,7 +29,7 @@ export interface RegisterRequest {
   readonly previousBrokerEpoch: BrokerEpoch
   /** The id of the broker's data directory, or empty if unknown. A changed id means that the old data is lost. */
   readonly storageId: string
-  /** The features that the broker supports. An empty string stands for the features of the first release. */
+  /** The features that the broker supports. An empty string means the features of the first release. */
   readonly features: string
   /** Set if the broker's directories were migrated from Apache Kafka. */
   readonly kafkaRun?: KafkaRun | undefined
@@ -37,7 +37,7 @@ export interface RegisterRequest {
 
 export type RegisterResponse =
   | { readonly type: 'registered'; readonly brokerEpoch: BrokerEpoch }
-  /** The previous incarnation is still considered alive. Probe it, fence it if dead, and retry the registration. */
+  /** The previous incarnation appears to be alive. Probe it, fence it if it is dead, and retry the registration. */
   | { readonly type: 'conflict'; readonly other: BrokerRegistration; readonly refusal: Refusal }
   | { readonly type: 'refused'; readonly refusal: Refusal }
 
@@ -76,7 +76,7 @@ export function registerBroker(
 
 /** A broker must support the feature levels that the cluster uses (KIP-584). */
 function levelProblem({ image }: ControllerState, request: RegisterRequest): Refusal | undefined {
-  // If a level cannot be changed, report that level first, since changing the other levels would not help.
+  // Report unchangeable feature levels first, since changing the other levels would not help.
   const final = features.filter((feature) => whyLevelIsFinal(image, feature) !== undefined)
   for (const feature of [...final, ...features]) {
     const { minLevel, maxLevel } = levelsOf(request.features, feature)
@@ -104,9 +104,9 @@ function registrationOf(request: RegisterRequest, epoch: BrokerEpoch): BrokerReg
 
 /**
  * A broker with a new data directory has lost its logs. A broker that shut down uncleanly has lost its unflushed
- * records. In both cases, the broker must not lead until it is in sync again. Topics that flush before acknowledging
- * are not affected by an unclean shutdown. If a broker returns with an earlier directory, it becomes eligible again for
- * partitions that have had no leader since it left.
+ * records. In both cases, the broker must not be a leader until it is in sync again. An unclean shutdown does not
+ * affect topics that flush records before acknowledging them. If a broker comes back with a previous directory, it
+ * becomes eligible again for the partitions that have been leaderless since it left.
  */
 function distrust(
   state: ControllerState,

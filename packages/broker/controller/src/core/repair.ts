@@ -5,8 +5,8 @@ import { canLead, type ControllerState } from './state.ts'
 import { partitionRules, topicRules } from './topic-rules.ts'
 
 /**
- * Reconciles all partitions with the fenced brokers. A new active controller does this once, because its predecessor
- * may have died between two entries of a large change.
+ * Updates all partitions to reflect which brokers are fenced. A new active controller does this once, because its
+ * predecessor may have died partway through a change that spans several log entries.
  */
 export function repairPartitions(state: ControllerState): MetadataRecord[] {
   return changeAll(state, () => true)

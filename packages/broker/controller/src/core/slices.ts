@@ -5,7 +5,7 @@ import type { ControllerState, OperationContext } from './state.ts'
 /** Maximum number of request items processed in one event-loop iteration. */
 const SLICE_ITEMS_MAX = 16
 
-/** Processes one item of a request, which may produce at most `recordsLeft` records. */
+/** Processes one item of a request. The item must not produce more than `recordsLeft` records. */
 type DecideItem<Item> = (item: Item, recordsLeft: number) => readonly MetadataRecord[]
 
 export interface LongRequest<Item, Response> {
@@ -15,8 +15,8 @@ export interface LongRequest<Item, Response> {
 }
 
 /**
- * Splits a request with thousands of independent items into slices, so that heartbeats and other requests are handled
- * in between. The operation is stateful, so each instance serves a single request.
+ * Splits a request with thousands of independent items into slices, so that heartbeats and other requests can be
+ * handled between slices. The operation is stateful, so each instance serves a single request.
  */
 export function inSlices<Item, Response>({ items, begin, response }: LongRequest<Item, Response>): Operation<Response> {
   let decided = 0

@@ -69,8 +69,8 @@ export function partitionRules(
 }
 
 /**
- * The order in which brokers migrate from Apache Kafka must not determine which records are kept. Only a migrated
- * partition has both `elr` and `lastKnownElr`, and only until it gets its first leader (`from-kafka.ts`).
+ * The order in which brokers migrate from Apache Kafka must not affect which records are kept. A partition has both
+ * `elr` and `lastKnownElr` only between its migration and the election of its first leader (see `from-kafka.ts`).
  */
 export function allowsUnclean({ elr, lastKnownElr }: PartitionImage, { unclean }: TopicRules): boolean {
   return unclean && (elr.length === 0 || lastKnownElr.length === 0)

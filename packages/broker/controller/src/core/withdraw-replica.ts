@@ -6,10 +6,10 @@ import { canLead, type ControllerState } from './state.ts'
 import { partitionRules, type TopicRules } from './topic-rules.ts'
 
 /**
- * Removes a replica with a damaged log from the ISR and the eligible leader replicas. It also loses any leadership. The
- * record always starts a new leader epoch, because the replica is about to be emptied and the leader must not readmit
- * it based on its earlier progress. If no other replica can be complete, returns ELIGIBLE_LEADERS_NOT_AVAILABLE. In
- * that case nothing changes, and the partition waits for the damaged replica.
+ * Removes a replica with a damaged log from the ISR and from the eligible leader replicas. If the replica is the
+ * leader, it steps down. The record always starts a new leader epoch, because the replica is about to be emptied and
+ * the leader must not readmit it based on its earlier progress. Returns ELIGIBLE_LEADERS_NOT_AVAILABLE if no other
+ * replica can have the complete log. In that case nothing changes, and the partition waits for the damaged replica.
  */
 export function withdrawReplica(
   state: ControllerState,

@@ -34,12 +34,12 @@ export function foreignDirectory(origin: QuorumOrigin, directoryId: string): Raf
   )
 }
 
-/** The LevelDB errors that mean that file access failed or was denied. An operator has to fix the cause. */
+/** The LevelDB errors that indicate failed or denied file access. An operator has to fix the cause. */
 const accessErrors = /Input\/output error|Permission denied|not permitted|Read-only file system/i
 
 type FailureKind = 'damage' | 'locked' | 'other'
 
-/** Distinguishes damaged files from problems that are caused by the disk, the settings or another process. */
+/** Distinguishes file corruption from problems with the disk, the settings or another process. */
 export function explained(error: unknown): { readonly reason: string; readonly kind: FailureKind } {
   const cause = ((error as { readonly cause?: unknown }).cause ?? error) as Error & { readonly code?: string }
   const { code = '', message } = cause

@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib'
 
-/** Each value starts with a checksum of its remaining bytes, so this prefix is enough to tell values apart. */
+/** Each value starts with a checksum of the rest of the value, so this many leading bytes identify it. */
 const HEAD_BYTES = 64
 
 /**

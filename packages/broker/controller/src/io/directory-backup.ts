@@ -1,7 +1,7 @@
 import * as fs from 'node:fs/promises'
 import { join } from 'node:path'
 
-/** A backup of a database directory. It preserves the old files while the open database writes new ones. */
+/** A backup of a database directory. The backup keeps the old files while the open database writes new ones. */
 export interface DirectoryBackup {
   /** Restores the directory; the database must be closed. */
   restore(): Promise<void>
@@ -10,8 +10,8 @@ export interface DirectoryBackup {
 }
 
 /**
- * When LevelDB is opened, it rewrites its files and drops damaged parts. The old files are therefore kept until startup
- * has succeeded. Hard links are enough, because LevelDB never changes files in place.
+ * LevelDB rewrites its files and drops damaged parts when it opens a database, so the old files are kept until startup
+ * has succeeded. Hard links are sufficient, because LevelDB never modifies files in place.
  */
 export async function backUpDirectory(directory: string): Promise<DirectoryBackup> {
   const kept = `${directory}.before`

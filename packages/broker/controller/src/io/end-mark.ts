@@ -12,18 +12,18 @@ export interface LogEnd {
   readonly index: number
 }
 
-/** The length of each of the file's two lines. The lines are written alternately, so one is always complete. */
+/** The length of each line. The file has two lines that are overwritten in turn, so one is always intact. */
 const LINE_BYTES = 64
-/** The maximum delay before the marker is synced. Until then, it survives a process crash but not a power failure. */
+/** The maximum delay before a sync. An unsynced marker survives a process crash but not a power failure. */
 const SYNC_AFTER_MS = 1_000
 
 /** The minimum interval between writes of the marker file. Each write slightly slows down the log's next sync. */
 const WRITE_INTERVAL_MS = 5
 
 /**
- * A marker file that records how much of the metadata log is durable. It is needed because LevelDB treats a damaged log
- * tail as if it had never been written. The marker is updated after each synced write, without delaying that write. It
- * is therefore never ahead of the log. If a log ends before its marker, it has lost data.
+ * A marker file that records how much of the metadata log is durable. The marker is needed because LevelDB treats a
+ * damaged log tail as if it had never been written. The marker is updated in the background after each synced write, so
+ * it is never ahead of the log. A log that ends before the marked position has lost data.
  */
 export class EndMark {
   readonly #file: FileHandle
@@ -54,7 +54,7 @@ export class EndMark {
     return new EndMark(file, 0)
   }
 
-  /** Records that everything up to `end` is durable. Throws if an earlier write of the marker failed. */
+  /** Marks everything up to `end` as durable. Throws if an earlier write of the marker failed. */
   note(end: LogEnd): void {
     if (this.#failure !== undefined) throw this.#failure
     this.#next = end

@@ -29,21 +29,21 @@ import {
 } from './raft-record-codec.ts'
 
 export interface LevelRaftStorageOptions {
-  /** The directory of the metadata log; created when it does not exist. */
+  /** The directory of the metadata log. It is created if it does not exist. */
   readonly directory: string
   readonly nodeId: number
   /** The `directory.id` of the log dir that holds the metadata log. */
   readonly directoryId: string
   /**
    * True if this node has been a member of the quorum. In that case, an empty log means that the log was lost. The node
-   * has forgotten its votes and acknowledgements, so it must not rejoin as if nothing had happened.
+   * no longer knows how it voted or what it acknowledged, so it must not rejoin as if nothing had happened.
    */
   readonly expectExisting: boolean
-  /** False if the last writer may have predated seals and end markers. In that case, both are ignored. */
+  /** False if the last writer may be an older version without seals and end markers. If so, both are ignored. */
   readonly sealed: boolean
 }
 
-/** Format version 2 adds the origin record. Seals did not change the version, because older releases ignore them. */
+/** Format version 2 added the origin record. Seals did not need a new version, because older releases ignore them. */
 const FORMAT_VERSION = 2
 const keys = {
   format: 'format',
@@ -69,8 +69,8 @@ const nothing: StoredRaft = { origin: undefined, hardState: undefined, snapshot:
 const SHORTAGE_MS_MAX = 10_000
 
 /**
- * Stores Raft state in LevelDB, and syncs each write that has to be durable. With `retry`, a write is retried for a
- * while if the process or its disk runs out of resources.
+ * Stores Raft state in LevelDB, and syncs each write that must be durable. If `retry` is set, a write is retried for a
+ * limited time when the process or the disk runs out of resources.
  */
 export function createLevelRaftStorage(
   options: LevelRaftStorageOptions,
@@ -84,18 +84,18 @@ class LevelRaftStorage implements RaftStorage {
   readonly #options: LevelRaftStorageOptions
   readonly #logger: Logger
   readonly #retry: ShortageRetry | undefined
-  /** The database is opened as soon as it is created. */
+  /** A Level instance opens its database as soon as the instance is created. */
   #db!: Level<string, Uint8Array>
   /** The range of stored entries, from #first to #last. It is empty if #last < #first. */
   #first = 1
   #last = 0
   #sum = new ContentChecksum()
-  /** Writes are numbered across restarts. */
+  /** The sequence number of writes continues across restarts. */
   #sequence = 0
   #mark: EndMark | undefined
   /** The last successful write of this process. */
   #written: LogEnd = { sequence: 0, index: 0 }
-  /** True if a write failed and may be partly stored. */
+  /** True if a write failed and may have been partially stored. */
   #isTorn = false
   /** True if the directory's content is unreliable. The content is kept until this node rejoins the quorum. */
   #lost = false
@@ -118,7 +118,7 @@ class LevelRaftStorage implements RaftStorage {
       content = await this.#read()
       const stored = this.#decode(content, sealed ? end : undefined)
       await files.drop()
-      // From now on the log is sealed.
+      // From now on, every write to the log includes a seal.
       if (!sealed && stored.origin !== undefined) await this.#commit([], true)
       return stored
     } catch (error) {
@@ -194,9 +194,9 @@ class LevelRaftStorage implements RaftStorage {
   }
 
   /**
-   * After an incomplete write, LevelDB keeps appending after the partial record, and the next startup would treat all
-   * later records as damaged. Reopening the database drops the partial record. The content must then match the state
-   * either before or after the write.
+   * After an incomplete write, LevelDB would keep appending behind the partial record, and the next startup would treat
+   * all later records as damaged. Reopening the database drops the partial record. The reopened database must match the
+   * state from either before or after the write.
    */
   async #reopen(): Promise<void> {
     const { directory } = this.#options
@@ -220,7 +220,7 @@ class LevelRaftStorage implements RaftStorage {
     await files.drop()
   }
 
-  /** Returns advice for the operator, to be followed if no other node has a copy. */
+  /** Returns advice for the operator in case no other node has a copy of the metadata. */
   #remedy(content: Content | undefined): string {
     const restore = `restore ${this.#options.directory} from a backup`
     try {
@@ -232,7 +232,7 @@ class LevelRaftStorage implements RaftStorage {
     }
   }
 
-  /** The old directory is kept because it may hold the only copy and the disk errors may be spurious. */
+  /** Keeps the old directory, because it may hold the only copy of the data and the disk errors may be spurious. */
   async #startEmpty(): Promise<void> {
     const { directory } = this.#options
     const aside = `${directory}.${Date.now()}-damaged`

@@ -25,7 +25,7 @@ export interface ActiveControllerOptions {
   readonly operationSeconds: Histogram
 }
 
-/** Either the response of an operation whose records are committed up to `index`, or the reason why it failed. */
+/** The operation's response if its records are committed up to `index`. Otherwise, the reason for the failure. */
 export type RunResult<Response> =
   | { readonly ok: true; readonly response: Response; readonly index: number }
   | { readonly ok: false; readonly refusal: Refusal }
@@ -39,7 +39,7 @@ const TICK_MS = 200
  */
 const SLICES_AHEAD_MAX = 100
 
-/** Represents one term as the quorum leader. Runs operations in order and responds once they are committed. */
+/** Represents one term as the quorum leader. Executes operations in order, and responds after they are committed. */
 export class ActiveController {
   readonly core: ControllerCore
   readonly #options: ActiveControllerOptions
@@ -85,7 +85,7 @@ export class ActiveController {
         return { ok: true, response, index }
       }
       next = rest
-      // A slice without records has no commit to wait for, so yield explicitly to let other requests run.
+      // A slice without records does not wait for a commit, so yield explicitly to let other requests run.
       await yieldToEventLoop({ scheduler })
     }
     return notController()
@@ -120,7 +120,7 @@ export class ActiveController {
     return true
   }
 
-  /** Rejects an oversized change before modifying anything. Replays the proposed records before they are committed. */
+  /** Rejects an oversized change up front. Otherwise, replays the proposed records without waiting for the commit. */
   #propose(
     records: readonly MetadataRecord[],
     index: number,
@@ -150,7 +150,7 @@ export class ActiveController {
   }
 
   async #tick(): Promise<void> {
-    // Each tick fences one silent broker, so repeat until nothing changes.
+    // Each tick fences only one unresponsive broker, so repeat until nothing changes.
     for (let before = -1; before !== this.#options.raft.nextIndex && !this.#over;) {
       before = this.#options.raft.nextIndex
       await this.run(this.core.tick())

@@ -4,8 +4,8 @@ import type { Operation } from '../core/outcome.ts'
 import type { ControllerState } from '../core/state.ts'
 
 /**
- * Wraps an operation to record which brokers must apply its changes before the response is sent. New partitions must
- * reach their leaders. Users, ACLs, quotas and reassignments must reach all live brokers.
+ * Wraps an operation to track which brokers must apply its changes before the response is sent. New partitions must be
+ * known to their leaders. Changes to users, ACLs, quotas and reassignments must be known to all live brokers.
  */
 export function notingBrokers<Response>(operation: Operation<Response>): {
   readonly operation: Operation<Response>

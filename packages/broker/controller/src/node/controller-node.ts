@@ -83,7 +83,8 @@ export interface ControllerNodeOptions {
   readonly incarnationId: string
   /**
    * The `directory.id` of the metadata log directory. Together with the node id, it identifies this quorum member
-   * (KIP-853). The id must be durable before `start`, unless the metadata log was lost. In that case it must be new.
+   * (KIP-853). The id must be stored durably before `start` is called. If the metadata log was lost, the id must
+   * instead be a new one.
    */
   readonly directoryId: string
   /** `controller.quorum.voters`: either the initial voters or the nodes through which the quorum is discovered. */
@@ -103,9 +104,15 @@ export interface ControllerNodeOptions {
   readonly broker: () => BrokerDescription
   /** If false, this node is only a controller and registers no broker. Defaults to true. */
   readonly registers?: boolean
-  /** Called after a loss of the metadata log, once the other nodes know the new id. It must persist `directoryId`. */
+  /**
+   * Called when the other nodes have learned this node's new directory id after the loss of its metadata log. The
+   * callback must persist `directoryId`.
+   */
   readonly onReadmitted?: () => Promise<void>
-  /** The node awaits this callback before joining. It must record that a metadata log exists, so a loss is detected. */
+  /**
+   * The node awaits this callback before it joins the quorum. The callback must record that a metadata log exists, so
+   * that a later loss of the log can be detected.
+   */
   readonly onMember?: () => Promise<void>
   /** Returns the metadata index up to which the broker has set up its partitions. Defaults to the applied index. */
   readonly appliedIndex?: () => number
@@ -116,9 +123,9 @@ export interface ControllerNodeOptions {
   readonly logEnds?: () => LogEndInput[]
   /** Called when the connection to another quorum member breaks. */
   readonly onPeerLost?: (peer: BrokerId) => void
-  /** Returns a broker's log dirs, or rejects if it does not respond. If omitted, the balancer is disabled. */
+  /** Returns a broker's log dirs, or rejects if the broker does not respond. Omit this to disable the balancer. */
   readonly logDirsOf?: (broker: BrokerId) => Promise<readonly ReportedDir[]>
-  /** Serves the requests that other brokers send to this one. By default, they are rejected. */
+  /** Handles requests from other brokers. By default, such requests are rejected. */
   readonly serveBroker?: (request: BrokerRequest) => Promise<CallResponseInput>
   readonly serveMisplacedState?: (request: MisplacedStateRequest) => Promise<CallResponseInput>
   readonly storage: RaftStorage
@@ -232,7 +239,7 @@ class Node implements ControllerNode {
     if (this.#options.registers !== false) this.#session.start()
   }
 
-  /** Any node can serve quorum state and inter-broker requests. All other requests need the active controller. */
+  /** Any node can serve quorum state queries and inter-broker requests. Other requests need the active controller. */
   async #call(request: CallRequest, peer: PeerIdentity): Promise<CallResponseInput> {
     const { serveBroker, serveMisplacedState } = this.#options
     if (request.misplacedState !== undefined && serveMisplacedState) return serveMisplacedState(request.misplacedState)
@@ -422,7 +429,7 @@ class Node implements ControllerNode {
     this.#options.logger.info({ leader, term }, 'the quorum has a leader')
     this.#metrics.elections.inc()
     this.#tracker.changed()
-    // A leader cannot respond until it is active, so the broker on the same node waits for that.
+    // A new leader cannot respond until it becomes active, so the broker on the same node waits until then.
     if (leader !== this.#options.nodeId) this.#session.leaderChanged()
   }
 

@@ -33,7 +33,7 @@ export interface ControllerServiceOptions {
   readonly logger: Logger
 }
 
-/** How long a response waits for the affected brokers to apply the change. */
+/** How long to delay a response while waiting for the affected brokers to apply the change. */
 const SERVED_WAIT_MS = 1_000
 
 export class ControllerService {
@@ -72,8 +72,8 @@ export class ControllerService {
 
   /**
    * Probes all brokers that are considered alive, because a new active controller has not heard from them yet. Slow
-   * brokers still get their full session timeout. The exception is the broker on the previous controller's node. That
-   * broker is probably dead, since its node has already timed out in the quorum.
+   * brokers still get their full session timeout, except for the broker on the previous controller's node. That broker
+   * is probably dead, since the quorum has already timed out waiting for its node.
    */
   probeAllBrokers(active: ActiveController, predecessor: BrokerId): void {
     for (const broker of active.core.state.image.brokers.values()) {

@@ -23,7 +23,7 @@ export interface QuorumAdminOptions {
 }
 
 /**
- * Serves one Kafka API with encoded bodies. A Refusal is meant for the forwarding broker, not for its client. Rejects
+ * Serves one Kafka API with encoded bodies. A Refusal is meant for the forwarding broker, not for the client. Rejects
  * with a ProtocolError if the request is malformed.
  */
 type Serve = (active: ActiveController, version: number, body: Uint8Array) => Promise<Buffer | Refusal>
@@ -86,7 +86,7 @@ function voterKey(voterId: number, directoryId: string): VoterKey | undefined {
   return voterId < 0 || directoryId === ZERO_TOPIC_ID ? undefined : { nodeId: BrokerId(voterId), directoryId }
 }
 
-/** Returns the response for the client. NOT_CONTROLLER is returned to the broker, which tries the next controller. */
+/** Returns the response for the client. On NOT_CONTROLLER, the forwarding broker tries the next controller. */
 function outcome(
   refused: Refusal | undefined
 ): Refusal | { readonly errorCode: number; readonly errorMessage: string | null } {

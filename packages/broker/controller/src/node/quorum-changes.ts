@@ -30,7 +30,7 @@ export interface QuorumChangesOptions {
 /** How long a membership change may wait for an earlier change to finish, or for its own commit. */
 const CHANGE_WAIT_MS = 10_000
 const POLL_INTERVAL_MS = 20
-/** The timeout for pinging the member that a joining node would replace. A slow member gets more time. */
+/** The timeout for pinging the member that a joining node would replace. It is longer if the member is slow. */
 const pingMs = { usual: 1_500, most: 8_000 }
 
 /** Changes the quorum membership, one change at a time. Each step waits for the previous step to commit. */
@@ -62,7 +62,7 @@ export class QuorumChanges {
     })
   }
 
-  /** Records that a member should vote. The member becomes a voter once it has caught up. */
+  /** Marks a member as a voter in the metadata. The member starts voting once it has caught up. */
   addVoter(active: ActiveController, key: VoterKey): Promise<Refusal | undefined> {
     return this.#serialized(() => this.#run(active, (view) => nextAddVoterStep(view, key)))
   }
@@ -79,7 +79,7 @@ export class QuorumChanges {
     })
   }
 
-  /** A leader cannot respond after removing itself, so it resigns first. Its successor handles the retry. */
+  /** A leader could not respond after removing itself, so it resigns first. The new leader handles the retry. */
   async #handOver(): Promise<Refusal> {
     const { clock, raft } = this.#options
     const deadlineMs = clock.monotonicMs() + CHANGE_WAIT_MS
@@ -191,7 +191,7 @@ export class QuorumChanges {
     return result === undefined || result.ok ? undefined : result.refusal
   }
 
-  /** Returns undefined on timeout. Without a majority, the work would otherwise block other changes forever. */
+  /** Returns undefined on timeout. Without a timeout, a lost majority would block other changes forever. */
   #within<Value>(work: Promise<Value>): Promise<Value | undefined> {
     return within(this.#options.scheduler, CHANGE_WAIT_MS, work)
   }
@@ -201,7 +201,7 @@ export class QuorumChanges {
   }
 }
 
-/** A member counts as alive for this many ticks after a message. That is an election timeout, or several heartbeats. */
+/** How many ticks a member is considered alive after a message. This is one election timeout (several heartbeats). */
 const ALIVE_TICKS_MAX = 20
 
 function notController(): Refusal {

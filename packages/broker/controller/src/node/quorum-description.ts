@@ -53,7 +53,7 @@ export function describeQuorum(
   }
 }
 
-/** Clients find a broker's admin server in its configs. A controller-only node must advertise its admin server here. */
+/** A broker advertises its admin server in its configs. A controller-only node must advertise it here instead. */
 function adminListener(
   { image, status, adminPort = 0 }: QuorumSituation,
   host: string

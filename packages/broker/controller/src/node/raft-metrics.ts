@@ -8,7 +8,7 @@ import { RecentRate } from './recent.ts'
 const states = ['leader', 'candidate', 'prospective', 'follower', 'observer'] as const
 type State = (typeof states)[number]
 
-/** Updates the metrics about the quorum at each scrape. `status` is undefined until this node is a member. */
+/** Updates the quorum metrics on each scrape. `status` returns undefined until this node is a member. */
 export function keepRaftMetrics(metrics: Metrics, clock: Clock, status: () => RaftStatus | undefined): void {
   const gauge = (name: keyof typeof controllerMetrics): Gauge => metrics.gauge(controllerMetrics[name])
   const epoch = gauge('raftEpoch')
@@ -61,7 +61,7 @@ function stateOf({ role, id, confState }: RaftStatus): State {
   return role === 'follower' && !confState.voters.includes(id) ? 'observer' : role
 }
 
-/** Wraps a storage to measure the duration of its writes. */
+/** Wraps a RaftStorage to measure the duration of its writes. */
 export function measuredStorage(storage: RaftStorage, metrics: Metrics, clock: Clock): RaftStorage {
   const seconds = metrics.histogram(controllerMetrics.raftWriteSeconds)
   return {

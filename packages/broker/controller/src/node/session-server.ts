@@ -33,7 +33,7 @@ export class SessionServer {
     session.open(() => this.#sessions.delete(session))
   }
 
-  /** Ends all sessions when this node stops being the active controller. The brokers then look for the new one. */
+  /** Ends all sessions when this node stops being the active controller, so that the brokers look for its successor. */
   endAll(): void {
     for (const session of this.#sessions) session.refuse(this.#options.service.notActive())
   }
@@ -63,7 +63,8 @@ class Session {
       onEnd: ({ kind }) => {
         this.#over = true
         onEnd()
-        // If the connection closes gracefully, the broker is either switching controllers or exiting, so probe it.
+        // A graceful close means that the broker is switching controllers or exiting. Probe the broker to find out
+        // which.
         if (active !== undefined && this.#epoch !== undefined) void service.suspect(active, this.#broker, this.#epoch)
         this.#options.logger.debug({ broker: this.#broker, kind }, 'a broker session ended')
       }
@@ -98,7 +99,7 @@ class Session {
     this.#send({ registered: { brokerEpoch: this.#epoch } })
   }
 
-  /** If another incarnation is considered alive, it is probed first and replaced if it does not respond. */
+  /** If another incarnation appears to be alive, probes it first and replaces it if it does not respond. */
   async #tryRegister(active: ActiveController, request: RegisterRequest): Promise<RunResult<RegisterResponse>> {
     const register = () => active.run((state, context) => registerBroker(state, request, context))
     const first = await register()

@@ -28,7 +28,7 @@ export class AddressBook {
     this.bootstrapConnections = bootstrapServers.map((server) => peers.connect({ ...server, nodeId: ANY_NODE }))
   }
 
-  /** Every other node that may be a quorum member or may know the members. */
+  /** All other nodes that may be quorum members or may know who the members are. */
   get contacts(): readonly BrokerId[] {
     const { nodeId, configured, image } = this.#options
     const configuredIds = configured.map((address) => BrokerId(address.nodeId))
@@ -54,7 +54,7 @@ export class AddressBook {
     return undefined
   }
 
-  /** Records that the node was unreachable. If it has another address, the next attempt uses that one. */
+  /** Notes that the node was unreachable. If the node has another address, the next attempt uses that address. */
   failed(id: BrokerId): void {
     const present = this.#pool.get(id)
     const addresses = this.#addresses(id)

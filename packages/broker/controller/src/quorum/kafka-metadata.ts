@@ -7,7 +7,7 @@ import type { QuorumClient } from './quorum-client.ts'
 
 /** The data that `gregor migrate` left in a node's directories. */
 export interface TakenOver {
-  /** Describes the last time that Kafka ran on this broker. Undefined if this node is not a broker. */
+  /** Describes this broker's last run as an Apache Kafka broker. Undefined if this node is not a broker. */
   readonly run: KafkaRun | undefined
   /** This node's copy of Kafka's metadata, as a batch of records. Set only if this node is a controller. */
   readonly metadata: (KafkaPosition & { read(): Promise<Uint8Array> }) | undefined
@@ -18,7 +18,7 @@ export type FirstMetadata =
   | { readonly type: 'wait'; readonly why: string }
   | { readonly type: 'imported'; readonly records: Uint8Array; readonly from: BrokerId }
 
-/** Fetches the newest copy of Kafka's metadata from the initial voters. Throws if it contradicts the local data. */
+/** Fetches the newest copy of Kafka's metadata from the initial voters. Throws if that copy contradicts local data. */
 export async function fetchFirstMetadata(
   self: { readonly nodeId: BrokerId; readonly takenOver?: TakenOver | undefined },
   firstVoters: readonly QuorumMember[],

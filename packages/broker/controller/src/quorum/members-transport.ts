@@ -19,7 +19,7 @@ export interface MembersTransportOptions {
 }
 
 interface MemberLink {
-  /** Undefined if the other node has connected to this node but this node does not know its address. */
+  /** Undefined if the other node has connected to this one but its address is unknown. */
   readonly connection: PeerConnection | undefined
   readonly transport: RaftTransport
   readonly accept: Accept

@@ -25,19 +25,19 @@ export interface MembershipMonitorOptions {
   readonly logger: Logger
 }
 
-/** If a member has had no leader for several checks in a row, it verifies that it is still in the quorum. */
+/** A member that finds no leader in several consecutive checks verifies that it is still in the quorum. */
 const leaderCheck = { everyMs: 1_000, count: 3 }
-/** While there is no leader, one warning is logged per this number of rounds. That is about one per minute. */
+/** The number of rounds between warnings while there is no leader. This yields about one warning per minute. */
 const ROUNDS_PER_WARNING = 20
 
-/** Ensures that this node has a leader, that other nodes know its address, and that it votes as soon as allowed. */
+/** Ensures that this node has a leader, that its address is known, and that it starts voting as early as it can. */
 export class MembershipMonitor {
   readonly #options: MembershipMonitorOptions
   #askingToVote = false
   #leaderless = 0
   #leaderlessRounds = 0
   #whyLost: string | undefined
-  /** According to another node, this directory was replaced or the quorum was recovered at or before this index. */
+  /** According to another node, a directory replacement or a quorum recovery happened at or before this index. */
   #replacedAt = 0
   #stopped = false
   #timer: Timer | undefined
@@ -82,10 +82,10 @@ export class MembershipMonitor {
   }
 
   /**
-   * Called after changes are applied. This node may vote once it has applied the record for its current directory. By
-   * then, a majority has removed the earlier directory's vote, and this node has everything that the earlier directory
-   * may have acknowledged. The node starts voting before it learns that it is a voter again, because the other members
-   * may already need its vote to elect a leader.
+   * Called after changes have been applied. This node may vote once it has applied the record for its current
+   * directory. At that point, a majority has removed the old directory from the voters, and this node has every entry
+   * that it may have acknowledged from the old directory. The node starts voting before it learns that it is a voter
+   * again, because the other members may already need its vote to elect a leader.
    */
   applied(): void {
     this.#suspendWhileReplaced()
@@ -94,7 +94,7 @@ export class MembershipMonitor {
     if (this.#wantsVote()) void this.#askToVote()
   }
 
-  /** If the node has used another directory in the meantime, this directory lacks the votes and acks from that run. */
+  /** If the node ran with another directory in the meantime, this directory is missing that run's votes and acks. */
   #suspendWhileReplaced(): void {
     const { raft, image, nodeId } = this.#options
     raft.suspendVoting(raft.appliedIndex < this.#replacedAt || this.#isOtherDirectory(image.quorumMembers.get(nodeId)))
@@ -140,8 +140,9 @@ export class MembershipMonitor {
 
   /**
    * Rejoins the quorum if necessary. An unnecessary request is harmless. A member must rejoin if it was removed while
-   * it was down, or if it has a new address. It must also rejoin if a leader added it but died before recording it. If
-   * this directory was replaced, the node rejoins only after a leader has sent it the log.
+   * it was down, or if it has a new address. It must also rejoin if a leader added it to the quorum but died before
+   * writing its member record. If this directory was replaced, the node rejoins only after a leader has sent it the
+   * log.
    */
   async #check(): Promise<void> {
     const { raft, quorumClient, nodeId, directoryId } = this.#options

@@ -45,7 +45,7 @@ export class QuorumClient {
   #leader: BrokerId = NO_BROKER
   /** The failure reason for each node that did not respond to the last request. */
   readonly #failures = new Map<string, string>()
-  /** Rejections that were already logged. They recur constantly, so each is logged only once. */
+  /** The rejections that have already been logged. They recur constantly, so each one is logged only once. */
   readonly #logged = new Set<string>()
 
   constructor(options: QuorumClientOptions) {
@@ -57,7 +57,7 @@ export class QuorumClient {
     return this.#heard
   }
 
-  /** The nodes at the bootstrap server addresses. Available once all of them have responded to `queryFounders`. */
+  /** The nodes at the bootstrap addresses. The list is available once they have all responded to `queryFounders`. */
   get founders(): readonly QuorumMember[] {
     return this.#founders
   }
@@ -102,14 +102,14 @@ export class QuorumClient {
     for (const founder of this.#founders) this.#options.book.learn(founder)
   }
 
-  /** The nodes that responded recently, leader first. Others are omitted, as a dead node would block the request. */
+  /** The nodes that responded recently, leader first. The others may be dead and would block a request. */
   get likelyControllers(): readonly BrokerId[] {
     return [...this.#heard.keys()].toSorted(
       (left, right) => Number(right === this.#leader) - Number(left === this.#leader)
     )
   }
 
-  /** Asks a node that may be the active controller to admit this node. Returns undefined if it did not respond. */
+  /** Sends a join request to a node that may be the active controller. Returns undefined if there is no response. */
   requestJoin(
     id: BrokerId,
     request: { readonly caughtUp: boolean; readonly fillsVacancy?: boolean }
@@ -130,7 +130,7 @@ export class QuorumClient {
     return response?.quorumState?.appliedMetadata
   }
 
-  /** Sends this node's address to another node. This must precede all other messages. */
+  /** Sends this node's address to another node. The address must be sent before any other message. */
   introduce(connection: PeerConnection): void {
     connection.call(this.#stateRequest(), { deadlineMs: STATE_DEADLINE_MS }).then(
       (response) => response.quorumState && this.#options.onHeard?.(stateOf(response.quorumState)),
@@ -143,7 +143,7 @@ export class QuorumClient {
     return { quorumState: { directoryId, ...address(), recoveryIndex: recoveryIndex?.() ?? 0, ...extras } }
   }
 
-  /** Records a response, and returns the id of the node. */
+  /** Stores a response, and returns the id of the node that sent it. */
   #hear(response: CallResponse | undefined, responses: Map<BrokerId, QuorumState>): BrokerId | undefined {
     if (response?.quorumState === undefined || response.quorumState.nodeId === this.#options.nodeId) return undefined
     const state = { ...stateOf(response.quorumState), leads: response.leaderId === response.quorumState.nodeId }
@@ -183,7 +183,7 @@ export class QuorumClient {
     }
   }
 
-  /** Logs a rejection whose cause only the peer can detect: a wrong cluster, a wrong node or a duplicate node id. */
+  /** Logs a rejection for a problem that only the peer can detect: wrong cluster, wrong node or duplicate node id. */
   #logRejection(place: object, message: string): void {
     if (this.#logged.has(message) || this.#logged.size >= REJECTIONS_MAX) return
     this.#logged.add(message)

@@ -42,7 +42,7 @@ export interface QuorumMembershipOptions {
   readonly directoryId: string
   /** All nodes in `controller.quorum.voters`. This node may be one of them. */
   readonly voters: readonly QuorumMember[]
-  /** True if this node has the controller role. It may then replace a removed voter or use the bootstrap servers. */
+  /** True if this node has the controller role. If so, it can replace a removed voter or use bootstrap servers. */
   readonly mayBootstrap: boolean
   readonly address: () => { readonly host: string; readonly port: number }
   /** Set if the directories were migrated from Apache Kafka. */
@@ -51,9 +51,9 @@ export interface QuorumMembershipOptions {
   readonly raft: RaftDriver
   readonly image: MetadataStore
   readonly book: AddressBook
-  /** Called after this node has lost its metadata log, once the other nodes know its new directory id. */
+  /** Called when the other nodes have learned this node's new directory id after the loss of its metadata log. */
   readonly onReadmitted: () => Promise<void>
-  /** Called once the directory has a metadata log. Raft starts only after the callback has recorded that fact. */
+  /** Called once the directory has a metadata log. Raft does not start until the callback has recorded this. */
   readonly onMember: () => Promise<void>
   readonly onFeatures: (nodeId: BrokerId, features: string) => void
   readonly onFailure: (error: Error) => void
@@ -209,14 +209,14 @@ export class QuorumMembership {
     }
   }
 
-  /** Starts this node as an initial voter. Returns false if the metadata migrated from Kafka has not arrived yet. */
+  /** Starts this node as an initial voter. Returns false if the migrated Kafka metadata has not arrived yet. */
   async #found(firstVoters: readonly QuorumMember[], round: number): Promise<boolean> {
     const { logger } = this.#options
     const first = await fetchFirstMetadata(this.#options, firstVoters, this.#quorumClient)
     if (this.#stopped) return true
     const how = { firstVoters, joining: false }
     if (first.type === 'wait') {
-      // Every other round merely confirms the previous one.
+      // Every second round only confirms the result of the previous round.
       if (isTimeToLog(round >> 1))
         logger.warn({}, `waiting for the Apache Kafka metadata from all voters: ${first.why}`)
       await this.#pause.wait(backOffMs(round))
@@ -253,7 +253,7 @@ export class QuorumMembership {
     logger.warn({ missing: addresses.map(placeOf) }, `${what}; missing: ${names.join('; ')}${this.#remedy}`)
   }
 
-  /** Advice to append to a log message if this node has lost its metadata log. Other nodes may have lost theirs too. */
+  /** The advice to log if this node has lost its metadata log. Other nodes may have lost their logs too. */
   get #remedy(): string {
     if (this.#lost === undefined) return ''
     return `. If most voters have lost their metadata logs, ${recoveryAdvice}. If no voter has one, stop this node and ${this.#lost.remedy}`
@@ -276,7 +276,7 @@ export class QuorumMembership {
     )
   }
 
-  /** Persists the member's origin and then starts Raft. Until then, the member does not vote or acknowledge entries. */
+  /** Persists the member's origin and then starts Raft. The member cannot vote or acknowledge entries before that. */
   async #become(
     how: { readonly firstVoters: readonly QuorumMember[]; readonly joining: boolean },
     hardState?: HardState,
@@ -307,7 +307,7 @@ export class QuorumMembership {
     this.#markLoaded()
   }
 
-  /** Joins with an empty log. Starts from the leader's term, regardless of any votes cast with another directory. */
+  /** Joins with an empty log. Adopts the leader's term, regardless of any votes cast with another directory. */
   async #join(): Promise<void> {
     const { logger, nodeId, directoryId } = this.#options
     logger.info({ nodeId, directoryId }, 'joining the quorum with an empty metadata log')

@@ -40,14 +40,14 @@ export interface RecoveryPlan {
   /** The newest copy of the metadata. The recovered quorum starts from this copy. */
   readonly source: { readonly nodeId: BrokerId; readonly term: number; readonly index: number; readonly topics: number }
   readonly nodes: readonly ExaminedNode[]
-  /** True if a majority of the voters may still have their logs. Starting them may make the recovery unnecessary. */
+  /** True if a majority of the voters may still have their logs. If so, starting them may avoid the recovery. */
   readonly mayBeNeedless: boolean
   readonly partitionsAtRisk: readonly PartitionAtRisk[]
-  /** The recovery itself: one atomic write to this node's metadata log. */
+  /** The single atomic write to this node's metadata log that performs the recovery. */
   readonly write: RaftWrite
 }
 
-/** Several rounds are needed: each round tries one address per node, and responses may reveal more nodes. */
+/** Several rounds are needed, because each round tries only one address per node and may discover more nodes. */
 const ROUNDS = 3
 
 /** Plans a recovery that makes this node the only voter, but does not apply it. On failure, returns the reason. */
@@ -109,7 +109,7 @@ export async function planRecovery(options: RecoveryOptions): Promise<Result<Rec
   }
 }
 
-/** Brokers have copies of the metadata too, and one of them may be ahead of the surviving voter. */
+/** Brokers also have copies of the metadata, and a broker's copy may be newer than the surviving voter's. */
 async function newestCopy(
   own: MetadataCopy,
   states: ReadonlyMap<BrokerId, QuorumState>,

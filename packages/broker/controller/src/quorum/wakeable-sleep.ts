@@ -9,7 +9,7 @@ export class WakeableSleep {
     this.#scheduler = scheduler
   }
 
-  /** Resolves after `delayMs`, at the next `wake`, or after `stop`. */
+  /** Resolves after `delayMs`, or earlier if `wake` or `stop` is called. */
   async wait(delayMs: number): Promise<void> {
     if (this.#stopped) return
     await new Promise<void>((resolve) => {

@@ -2,15 +2,15 @@ import type { Random, Scheduler, Timer } from '@gregor/base'
 import { noNode, type NodeId } from 'raft-ts'
 
 /**
- * In the first attempt, the voters campaign in turn so that they rarely compete. The first turn goes to the voter after
- * the lost leader. Each waits 8 to 20 ms, plus 40 ms for each voter ahead of it. Later attempts use a random delay of
- * 20 to 180 ms that doubles each time. This gives slow disks and links the time they need, and keeps members from
- * aborting their own campaigns.
+ * In the first attempt, the voters start their elections one after another, so that they rarely compete. The voter that
+ * follows the lost leader goes first. Each voter waits 8 to 20 ms, plus 40 ms for each voter ahead of it. Later
+ * attempts use a random delay of 20 to 180 ms that doubles each time. This allows for slow disks and networks, and
+ * keeps members from aborting their own elections.
  */
 const ATTEMPTS_MAX = 5
 const firstMs = { least: 8, turn: 40, spread: 12 }
 const nextMs = { least: 10, spread: 80 }
-/** After voting for another member, a member backs off as if it had already made this many attempts. */
+/** After voting for another candidate, a member backs off as if it had already made this many attempts. */
 const ATTEMPTS_AFTER_VOTE = 3
 
 export interface FastCampaignsOptions {
@@ -22,7 +22,7 @@ export interface FastCampaignsOptions {
   readonly random: Random
 }
 
-/** Campaigns to replace a leader that is probably dead. Does not wait for the election timeout. */
+/** Starts an election to replace a leader that is probably dead, without waiting for the election timeout. */
 export class FastCampaigns {
   readonly #options: FastCampaignsOptions
   #next: Timer | undefined
@@ -39,7 +39,7 @@ export class FastCampaigns {
     this.#schedule(0)
   }
 
-  /** Starts a campaign soon, because the current candidate cannot win. */
+  /** Schedules an early election, because the current candidate cannot win. */
   hurry(): void {
     if (this.#next === undefined || this.#attempts > 0) this.#schedule(0)
   }

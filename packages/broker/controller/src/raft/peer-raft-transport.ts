@@ -12,12 +12,12 @@ export interface PeerRaftTransportOptions {
   readonly logger: Logger
 }
 
-/** Backoff before redialing an unreachable member. It doubles up to the maximum. */
+/** The delay before reconnecting to an unreachable member. The delay doubles until it reaches the maximum. */
 const redialMs = { least: 50, most: 500 }
 
 type RaftStream = PeerStream<RaftBatch, RaftBatch>
 
-/** Carries Raft messages over peer streams. A member sends on its own streams and receives on those of its peers. */
+/** Carries Raft messages over peer streams. Each member opens its own streams for the messages that it sends. */
 export function createPeerRaftTransport(options: PeerRaftTransportOptions): RaftTransport {
   return new PeerRaftTransport(options)
 }
@@ -67,7 +67,7 @@ class PeerRaftTransport implements RaftTransport {
     if (this.#stopped) stream.close()
   }
 
-  /** A member may not send messages on behalf of another member. */
+  /** A member must not send messages on behalf of another member. */
   #receive({ from, stream, receiver }: Incoming, batch: RaftBatch): void {
     if (this.#stopped) return
     this.#links.get(from)?.alive()
@@ -129,7 +129,7 @@ class OutgoingLink {
     return true
   }
 
-  /** The core sends a new snapshot only after abandoning the previous one, so only the latest result is reported. */
+  /** The core abandons the previous snapshot before it sends a new one, so only the latest result is reported. */
   #sendSnapshot(message: SnapshotMessage): void {
     this.#snapshot?.abandon()
     const { connection, scheduler, logger, onSnapshotEnd } = this.#options

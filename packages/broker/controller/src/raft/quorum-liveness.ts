@@ -14,7 +14,7 @@ export class QuorumLiveness {
     this.#detector = detector
   }
 
-  /** Updates the set of members from which regular messages are expected. */
+  /** Updates the set of members that are expected to send messages regularly. */
   roleChanged(soft: SoftState): void {
     this.#awaited = soft
     this.#heardMs.clear()

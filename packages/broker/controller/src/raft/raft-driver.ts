@@ -46,7 +46,7 @@ interface StateMachine {
 }
 
 interface RaftDriverListener {
-  /** Called once this node is the leader and has applied everything that earlier terms may have committed. */
+  /** Called once this node is the leader and has applied all entries that may have been committed in earlier terms. */
   readonly onActive: () => void
   readonly onInactive: () => void
   readonly onLeader: (leader: NodeId, term: number) => void
@@ -85,13 +85,13 @@ export interface RaftDriverOptions {
 }
 
 /**
- * The maximum number of entries to keep from before a snapshot. They let a slightly lagging member catch up from the
- * log. Their total size is also capped at the snapshot interval.
+ * The maximum number of entries to retain from before a snapshot. A member that lags slightly can use them to catch up
+ * without the snapshot. Their total size is also capped at the snapshot interval.
  */
 const ENTRIES_KEPT_MAX = 1_000
 /**
  * The number of committed bytes to apply per event-loop iteration (a few hundred records). At least one entry is always
- * applied. The limit keeps a member responsive while it catches up on thousands of topics.
+ * applied. The limit keeps a member responsive while it applies a backlog of thousands of topics.
  */
 const APPLYING_BYTES_MAX = 2 * 1024
 /** A leader that has missed this many heartbeats is considered unresponsive rather than slow. */
@@ -108,7 +108,7 @@ export interface AcceptedProposal {
   readonly outcome: Promise<ProposalOutcome>
 }
 
-/** Runs one member of the quorum. Connects raft-ts to the clock, the disk, the network and the state machine. */
+/** Runs one member of the quorum by connecting raft-ts to the clock, the disk, the network and the state machine. */
 export class RaftDriver {
   readonly #options: RaftDriverOptions
   readonly #proposals = new Proposals()
@@ -120,7 +120,7 @@ export class RaftDriver {
   #origin: QuorumOrigin | undefined
   #soft: SoftState = { leaderId: noNode, role: 'follower', term: 0 }
   #active = false
-  /** On a joining member, this is false until the member has caught up and durably recorded that fact. */
+  /** On a joining member, this is false until the member has caught up and has stored that fact durably. */
   #hasJoined = false
   #suspended = false
   #voting = false
@@ -209,8 +209,8 @@ export class RaftDriver {
   }
 
   /**
-   * Lets the member take part in elections from now on, even after a restart. Call this once the member has caught up
-   * with everything that it may have acknowledged before.
+   * Allows the member to take part in elections from now on, including after a restart. Call this once the member's log
+   * again contains every entry that the member may have acknowledged in the past.
    */
   becomeVoting(): void {
     if (this.#stopped || this.#origin?.joining !== true) return
@@ -223,7 +223,7 @@ export class RaftDriver {
     this.#writer.changeOrigin({ origin, done })
   }
 
-  /** While voting is suspended, this member neither takes part in elections nor leads. */
+  /** While voting is suspended, this member does not take part in elections and cannot be the leader. */
   suspendVoting(suspended: boolean): void {
     if (this.#stopped || suspended === this.#suspended) return
     this.#suspended = suspended
@@ -357,15 +357,16 @@ export class RaftDriver {
   }
 
   /**
-   * A vote from a replaced directory must not count. However, the directory may simply be newer than this node's
-   * metadata. If so, the voter's commit index is higher, because a node votes only after applying its own record.
+   * A vote from a replaced directory must not count. However, an unknown directory may simply be newer than this node's
+   * metadata. In that case the voter has a higher commit index than this node, because a node votes only after it has
+   * applied its own member record.
    */
   #isOutdatedVote(message: RaftMessage): boolean {
     if ((message.type !== 'voteResponse' && message.type !== 'preVoteResponse') || !message.granted) return false
     return (message.commit ?? 0) < this.#appliedIndex && this.#options.hasOtherDirectory(message.from)
   }
 
-  /** The leader is probably dead, so skip the election timeout. Pre-vote makes a false alarm harmless. */
+  /** The leader is probably dead, so skip the election timeout. A false alarm is harmless because of pre-vote. */
   #peerLost(peer: NodeId): void {
     if (this.#stopped) return
     this.#node.reportUnreachable(peer)
@@ -375,8 +376,8 @@ export class RaftDriver {
   }
 
   /**
-   * Called when another component of this node has lost contact with the leader's process. If heartbeats are also
-   * missing, the leader may be frozen, so this member does not wait for the election timeout.
+   * Called when another component of this node has lost contact with the leader's process. If the leader's heartbeats
+   * have also stopped, the leader may be frozen, so this member does not wait for the election timeout.
    */
   suspectLeader(): void {
     const { timing, id } = this.#options
@@ -426,7 +427,7 @@ export class RaftDriver {
     const { vote } = ready.hardState ?? { vote: noNode }
     if (vote !== noNode && vote !== this.#options.id) this.#campaigns.deferToCandidate()
     this.#send(ready.messages)
-    // The voter that came back cannot be elected, because its log is shorter than this member's.
+    // The returning voter cannot be elected, because its log is shorter than this member's log.
     const { leaderId, role } = this.#soft
     if (leaderId === noNode && role !== 'candidate' && ready.messages.some(rejectsPreVote)) this.#campaigns.hurry()
     this.#writer.add(ready)
@@ -469,9 +470,9 @@ export class RaftDriver {
   }
 
   /**
-   * When all entries before this term's first entry have been applied, everything that earlier leaders committed has
-   * been applied too (Raft §8). The first entry need not be committed yet. The controller's decisions follow it in the
-   * log, so they take effect only if it is committed.
+   * Once this node has applied all entries that precede the first entry of its term, it has applied everything that
+   * earlier leaders committed (Raft §8). The term's first entry does not have to be committed yet. The controller's
+   * decisions come after that entry in the log, so they take effect only if the entry is committed.
    */
   #maybeActivate(): void {
     if (this.#active || this.#soft.role !== 'leader') return

@@ -6,11 +6,11 @@ const SNAPSHOT_BYTES_MAX = 2 * 1024 ** 3
 
 export interface Received {
   readonly messages: readonly RaftMessage[]
-  /** If a snapshot is complete, its sender is waiting for a confirmation. */
+  /** The state of the snapshot transfer. If it is 'complete', the sender is waiting for a confirmation. */
   readonly snapshot: 'none' | 'underWay' | 'complete' | 'failed'
 }
 
-/** Assembles the messages of one stream. An incomplete snapshot is dropped with the stream. */
+/** Reassembles the messages of one stream. An incomplete snapshot is discarded when the stream closes. */
 export class RaftReceiver {
   readonly #assembler: SnapshotAssembler
 

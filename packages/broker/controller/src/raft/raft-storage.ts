@@ -2,8 +2,8 @@ import type { QuorumMember } from '@gregor/metadata'
 import type { Entry, HardState, Snapshot } from 'raft-ts'
 
 /**
- * Describes how a directory's metadata log was created. The origin is stored first and determines how the member
- * starts. If a directory has no origin, it has never voted or acknowledged anything.
+ * Describes how a directory's metadata log was created. The origin is stored before anything else, and determines how
+ * the member starts. If a directory has no origin, no vote or acknowledgement was ever sent from it.
  */
 export interface QuorumOrigin {
   /** The `directory.id` of the metadata log directory. */
@@ -12,7 +12,7 @@ export interface QuorumOrigin {
   readonly firstVoters: readonly QuorumMember[]
   /** The nodes that this member may contact to discover the other members. */
   readonly contacts: readonly QuorumMember[]
-  /** True if the node may have voted with another directory. If so, it must apply its own record before it votes. */
+  /** True if the node may have voted with another directory. If so, it must apply its member record to vote. */
   readonly joining: boolean
 }
 
@@ -24,9 +24,9 @@ export interface StoredRaft {
   /** The entries are ordered and contiguous. They may overlap with the snapshot. */
   readonly entries: readonly Entry[]
   /**
-   * Set if the stored state is unreliable, in which case none of that state is returned. The node's votes and
-   * acknowledgements are lost, so the node may only rejoin with a new directory id. The first write moves the old log
-   * to another directory.
+   * Set if the stored state is unreliable. In that case, none of the state is returned. The node's votes and
+   * acknowledgements are lost, so the node must use a new directory id to rejoin. The first write moves the old log to
+   * another directory.
    */
   readonly lost?: LostRaftLog
 }
@@ -37,7 +37,7 @@ export interface LostRaftLog {
   readonly remedy: string
 }
 
-/** One atomic write: `snapshot` replaces everything, then `entries` overwrite the log from their first index. */
+/** One atomic write. `snapshot` replaces everything, and then `entries` overwrite the log at their indexes. */
 export interface RaftWrite {
   readonly snapshot: Snapshot | undefined
   readonly entries: readonly Entry[]
@@ -58,12 +58,12 @@ export interface RaftStorage {
   close(): Promise<void>
 }
 
-/** The metadata log on disk cannot be used; the message says what is wrong and what to do. */
+/** Thrown if the metadata log on disk is unusable. The message explains the problem and how to fix it. */
 export class RaftStorageError extends Error {
   override readonly name: string = 'RaftStorageError'
 }
 
-/** The content on disk differs from what this node wrote. */
+/** Thrown if the content on disk differs from what this node wrote. */
 export class DamagedRaftLogError extends RaftStorageError {
   override readonly name = 'DamagedRaftLogError'
 }

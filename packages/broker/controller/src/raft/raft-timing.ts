@@ -1,11 +1,14 @@
 import type { BrokerConfigValues } from '@gregor/config'
 import type { RaftTiming } from './raft-driver.ts'
 
-/** Ticks per election timeout. More ticks stagger elections better, but they wake an idle process more often. */
+/** The number of ticks per election timeout. More ticks stagger elections better but cause more idle wakeups. */
 const TICKS_PER_ELECTION = 10
 const tickMs = { least: 10, most: 100 }
 
-/** Derives the Raft timing from the election timeout in milliseconds. A broken connection starts an election sooner. */
+/**
+ * Derives the Raft timing from the election timeout in milliseconds. If a connection breaks, an election starts before
+ * the timeout expires.
+ */
 export function raftTiming(values: Pick<BrokerConfigValues, 'controller.quorum.election.timeout.ms'>): RaftTiming {
   const electionMs = values['controller.quorum.election.timeout.ms']
   const tick = Math.min(Math.max(Math.floor(electionMs / TICKS_PER_ELECTION), tickMs.least), tickMs.most)

@@ -4,7 +4,7 @@ export interface RaftTransportHandlers {
   readonly onMessages: (messages: readonly RaftMessage[]) => void
   /** Called when the connection to the member breaks, which means that its process is probably dead. */
   readonly onPeerLost: (peer: NodeId) => void
-  /** Called when the transfer of a member's latest accepted snapshot ends. Never called from within `send`. */
+  /** Called when the most recently accepted snapshot transfer to a member ends. Never called from within `send`. */
   readonly onSnapshotEnd: (peer: NodeId, delivered: boolean) => void
 }
 

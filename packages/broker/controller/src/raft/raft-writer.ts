@@ -124,7 +124,7 @@ function merge(readies: readonly Ready[]): RaftWrite {
   }
 }
 
-/** Merges a later write into this one. The later write's entries replace all entries from their first index onward. */
+/** Merges a later write into this one. The later write replaces all entries at or after its first index. */
 function overwrite(entries: readonly Entry[], later: readonly Entry[]): readonly Entry[] {
   const first = later[0]
   if (first === undefined) return entries

@@ -57,7 +57,7 @@ const topicValues: readonly [key: string, typed: string | null, fate: Fate][] = 
   ['remote.log.delete.on.disable', 'false', 'false'],
   ['local.retention.ms', '-2', '-2'],
   ['local.retention.ms', '', INVALID_CONFIG],
-  // Kafka accepts this even if tiered storage is disabled, although it then has no effect.
+  // Kafka accepts this config even if tiered storage is disabled, in which case it has no effect.
   ['local.retention.ms', '5', '5'],
   ['local.retention.bytes', '-2', '-2'],
   ['leader.replication.throttled.replicas', '', ''],

@@ -142,7 +142,7 @@ describe('controller_mutation_rate', () => {
 
   test("allows a burst of eleven seconds' worth of mutations plus one, and then throttles the client", () => {
     const controller = new Controller()
-    // The burst allows 22 partitions. The other 8 cause 4 seconds of throttling.
+    // The burst allowance covers 22 partitions. The remaining 8 partitions result in 4 seconds of throttling.
     expect(controller.create(7, topicOf('a', 20), topicOf('b', 10), topicOf('c', 1))).toEqual([[0, 0, over], 4000])
     controller.nowMs += 3999
     expect(controller.create(7, topicOf('c', 1))).toEqual([[over], 1])

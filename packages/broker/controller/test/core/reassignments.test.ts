@@ -108,7 +108,7 @@ describe('a reassignment', () => {
     move(controller, [1, 2, 3])
     controller.wishIsr('t', [1, 2])
     controller.fence(2)
-    // If two replicas were required, broker 2 would count as complete, even though broker 1 kept committing on its own.
+    // If the minimum ISR were 2, broker 2 would be considered complete, although broker 1 kept committing without it.
     expect(state(controller)).toBe('replicas 1,2,3 from 1 to 1,2,3; leader 1 epoch 0 isr 1')
   })
 })

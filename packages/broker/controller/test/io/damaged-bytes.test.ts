@@ -34,8 +34,8 @@ function storageIn(at: string): RaftStorage {
 }
 
 /**
- * Returns the state that must never be lost: the vote, the entries and the snapshot. The commit index is written
- * without a sync.
+ * Returns the state that must never be lost: the vote, the entries and the snapshot. The commit index is excluded,
+ * because it is written without a sync.
  */
 function promised({ hardState, snapshot, entries }: StoredRaft): unknown {
   const { term, vote } = hardState ?? {}
@@ -110,13 +110,13 @@ const positions = (content: Buffer, step: number): number[] =>
   Array.from({ length: Math.ceil(content.length / step) }, (_, index) => index * step)
 
 /**
- * The step between the bytes that are damaged in two files: the end marker and LevelDB's write-ahead log. A full run
+ * The test damages every nth byte of the end marker and of LevelDB's write-ahead log, where n is this value. A full run
  * tests every byte.
  */
 const stepOfNewest = Number(process.env['DAMAGE_STEP'] ?? 1)
 const stepElsewhere = 7
 
-/** Copies of the files from just after the process was killed, and from after the next startup. */
+/** Two copies of the files: one taken just after the process was killed, and one taken after the next startup. */
 let killed: string
 let restarted: string
 beforeAll(async () => {

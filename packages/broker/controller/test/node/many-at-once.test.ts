@@ -8,8 +8,8 @@ let cluster: TestCluster
 afterEach(() => cluster.stop())
 
 /**
- * Asks for hundreds of new topics through a broker that is not the active controller. Waits until some of the topics
- * exist.
+ * Sends a request to create hundreds of topics through a broker that is not the active controller. Waits until some of
+ * the topics exist.
  */
 async function halfDone(): Promise<{ readonly via: number; readonly answer: Promise<CreateTopicsResponse> }> {
   cluster = new TestCluster()

@@ -82,7 +82,7 @@ async function live(cluster: TestCluster, seed: number): Promise<string[]> {
   return acknowledged
 }
 
-/** Whether all nodes have applied the same entries and are members with their current disks and correct roles. */
+/** Whether all nodes have applied the same entries, are members with their current disks, and have the right roles. */
 function atRest(cluster: TestCluster): boolean {
   const { active } = cluster
   if (active === undefined) return false

@@ -139,7 +139,7 @@ describe('a voter with a wiped disk (B6)', () => {
     expect((await cluster.createTopic(wiped, 'after')).topics[0]!.errorCode).toBe(0)
     await cluster.untilReady()
     expect(names(wiped)).toEqual(['after', 'before', 'while-away'])
-    // Its vote now counts, so one of the other voters can be killed.
+    // The wiped node's vote counts again, so one of the other voters can be killed.
     await cluster.kill(others(wiped)[0]!)
     await cluster.time.until(() => cluster.active !== undefined)
   })
@@ -257,7 +257,7 @@ describe('when voters are added and removed at run time', () => {
     for (let block = 0; block < 1_200; block++) await client.allocateProducerIds()
     await cluster.time.until(() => cluster.node(4).image.nextProducerId === 2_400_000)
     expect(cluster.disks.get(4)!.snapshotIndex).toBeGreaterThan(first + 1_000)
-    // The log holds 1,000 entries for slightly lagging members, plus the entries written since the last snapshot.
+    // The log keeps 1,000 entries for members that lag slightly, plus the entries written since the last snapshot.
     expect(cluster.disks.get(4)!.entryCount).toBeLessThan(1_500)
   })
 
@@ -354,7 +354,7 @@ describe('when voters are added and removed at run time', () => {
     for (const id of [1, 2, 3]) await cluster.kill(id)
     cluster.ids = [4, 5, 6]
     await cluster.time.until(() => cluster.active !== undefined)
-    // The new nodes' configs list only nodes that are gone, so the new nodes find each other through their metadata.
+    // The new nodes are configured only with nodes that no longer exist, so they find each other through the metadata.
     for (const id of [4, 5, 6]) await cluster.kill(id)
     await cluster.start(4, 5, 6)
     await cluster.untilReady()
@@ -421,7 +421,7 @@ describe('a voter whose broker is removed', () => {
 })
 
 describe('a disk that returns after the node has voted with another disk', () => {
-  /** Starts a node with an empty disk. Returns a function that puts the first disk back. */
+  /** Starts a node with an empty disk. Returns a function that restores the original disk. */
   async function startWithoutVolume(id: number): Promise<() => Promise<void>> {
     const [disk, directoryId] = [cluster.disks.get(id)!, cluster.directoryIds.get(id)!]
     await cluster.kill(id)

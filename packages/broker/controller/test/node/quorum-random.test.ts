@@ -7,7 +7,10 @@ import { TestCluster } from '../support/test-cluster.ts'
 
 const stepCount = 30
 
-/** Records the effect of each metadata log entry on the first node that applied it. Other nodes must match (R5). */
+/**
+ * Stores the result of each metadata log entry on the first node that applies it. All other nodes must get the same
+ * result (R5).
+ */
 class History {
   readonly #deltas = new Map<number, string>()
 
@@ -22,7 +25,7 @@ class History {
   }
 }
 
-/** Returns the number of nodes whose current disks do not count as voters. */
+/** Returns the number of nodes that are not voters with their current disks. */
 function strangers(cluster: TestCluster): number {
   const { active } = cluster
   const voters = active?.quorumStatus?.confState.voters ?? []
@@ -33,7 +36,7 @@ function strangers(cluster: TestCluster): number {
   return cluster.ids.length - known.length
 }
 
-/** Whether another disk may be lost. No data is lost as long as only a minority of nodes lose their disks. */
+/** Whether the test may wipe another disk. Data is safe as long as only a minority of nodes lose their disks. */
 function mayLoseADisk(cluster: TestCluster): boolean {
   return strangers(cluster) < Math.floor((cluster.ids.length - 1) / 2)
 }

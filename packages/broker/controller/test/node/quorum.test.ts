@@ -101,7 +101,7 @@ describe('when the active controller fails', () => {
     const others = cluster.ids.filter((id) => id !== frozen).map((id) => cluster.node(id))
     const atMs = cluster.time.monotonicMs()
     cluster.network.isolate(frozen)
-    // The replication streams receive nothing from the controller's node, so they would report it as down.
+    // The replication streams would report the controller's node as down, because they receive nothing from it.
     await cluster.time.pass(700)
     const replies = others.map((node) => node.client.reportPeerDown(BrokerId(frozen)))
     await cluster.time.until(() => others.some(({ isActive }) => isActive))

@@ -54,7 +54,7 @@ test('recovery warns the operator if the unresponsive voters might still form a 
 })
 
 test('recovery lists the partitions whose surviving replica was out of sync, and it makes that replica the leader', async () => {
-  // Node 1 restarts without its broker, so it learns that the broker is fenced and out of sync.
+  // Node 1 restarts without its broker, so that it learns that the broker is fenced and out of sync.
   await cluster.kill(1)
   cluster.controllersOnly.add(1)
   await cluster.start(1)

@@ -36,7 +36,7 @@ test('a node is reached at its configured address until a newer one is known', (
   const { image, book, hostOf, peers } = setUp()
   expect(hostOf(two)).toBe('config')
   image.replay(1, [recorded(2, 'recorded')])
-  // The node keeps an address that works.
+  // The node sticks with an address as long as that address works.
   expect(hostOf(two)).toBe('config')
   book.failed(two)
   expect([hostOf(two), [...peers.open]]).toEqual(['recorded', ['2@recorded:9']])

@@ -34,7 +34,7 @@ function snapshotOf(bytes: number, index = 9): SnapshotMessage {
 }
 const heartbeat: RaftMessage = { type: 'heartbeat', from: 1, to: 2, term: 3, commit: 9, context: 0 }
 
-/** Records the events that a transport has reported and provides promises for future events. */
+/** Collects the events that a transport reports, and provides promises for future events. */
 class Told {
   readonly messages: RaftMessage[] = []
   readonly snapshotEnds: boolean[] = []
@@ -157,7 +157,7 @@ class PlayedStream implements RaftStream {
     this.handlers = handlers
   }
 
-  /** Offset and length of the chunks that were sent. */
+  /** Returns the offset and length of each chunk that was sent. */
   chunks(): readonly (readonly [number, number])[] {
     return this.sent
       .flat()

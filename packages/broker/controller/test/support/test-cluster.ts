@@ -71,7 +71,7 @@ export class TestCluster {
     this.network.kill(id)
     const node = this.nodes.get(id)!
     this.nodes.delete(id)
-    // An in-process node cannot be stopped instantly, so cut it off from the other nodes and from its disk.
+    // An in-process node cannot be stopped instantly, so disconnect it from the other nodes and from its disk.
     this.#processes.get(id)?.pullOut()
     void node.stop()
     await this.time.pass(0)

@@ -43,7 +43,7 @@ export interface Acl {
   readonly resourceType: number
   readonly resourceName: string
   readonly patternType: number
-  /** Type and name: `User:alice`. */
+  /** The principal's type and name, such as `User:alice`. */
   readonly principal: string
   /** An address, a range of addresses (KIP-1276), or `*`. */
   readonly host: string

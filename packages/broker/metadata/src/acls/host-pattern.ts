@@ -1,7 +1,7 @@
 import { wildcard } from './acl.ts'
 import { isAddress, normalHost } from './host.ts'
 
-/** All addresses of one family that begin with the same bits. */
+/** A range of addresses that belong to one address family and share a prefix. */
 interface AddressRange {
   readonly addressBits: 32 | 128
   readonly address: bigint
@@ -28,7 +28,7 @@ export function hostMatcher(pattern: string): (client: string) => boolean {
   }
 }
 
-/** Returns the reason why an ACL's host can never match any client, or undefined if it can. */
+/** Returns the reason why an ACL's host can never match a client, or undefined if the host is valid. */
 export function hostProblem(host: string): string | undefined {
   if (host === wildcard || (isHostRange(host) ? parseRange(host) !== undefined : isAddress(host))) return undefined
   const advice = /^::ffff:.*\//i.test(host)

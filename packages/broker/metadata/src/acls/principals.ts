@@ -1,6 +1,6 @@
 export const anonymousPrincipal = 'User:ANONYMOUS'
 
-/** The principal that other brokers use. No client can have it, because client principals have the type `User`. */
+/** The principal of other brokers. A client cannot use it, because client principals are of type `User`. */
 export const brokerPrincipal = 'Broker:*'
 
 export const principalText = (type: string, name: string): string => `${type}:${name}`

@@ -31,12 +31,12 @@ export class BrokerLoad {
     this.#usedBytes = usedBytes ?? 0
   }
 
-  /** The reported usage may predate the newest replicas. */
+  /** The reported disk usage may not include the newest replicas yet. */
   get usedBytes(): number {
     return Math.max(this.#usedBytes, this.carried.bytes)
   }
 
-  /** The number of bytes above the disk usage limit. It is negative if there is still space. */
+  /** The number of bytes by which disk usage exceeds the limit. The value is negative if usage is below the limit. */
   get excessBytes(): number {
     return this.usedBytes - DISK_USE_MAX * this.diskBytes
   }
@@ -59,12 +59,12 @@ export class BrokerLoad {
     this.#usedBytes -= size.bytes
   }
 
-  /** The load relative to the broker's fair share, where 1 is balanced. An unused resource is always balanced. */
+  /** The load relative to the broker's fair share, where 1 means balanced. An unused resource counts as balanced. */
   load(resource: Resource): number {
     return this.share[resource] === 0 ? 1 : this.carried[resource] / this.share[resource]
   }
 
-  /** Returns how much closer the broker gets to its fair share by gaining (`change` = 1) or losing (-1) a replica. */
+  /** Returns how much closer to its fair share the broker gets if it gains (`change` = 1) or loses (-1) a replica. */
   gain(size: Size, change: 1 | -1): number {
     const { carried, share } = this
     return (

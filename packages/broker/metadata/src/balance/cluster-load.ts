@@ -49,7 +49,7 @@ export class ClusterLoad {
     if (replicas.some((id) => this.closeness(partition, id, this.broker(id).site) > 0)) this.crowded.push(partition)
   }
 
-  /** Returns how close a location is to a partition's replicas. Ignores the replica on the broker `besides`. */
+  /** Returns how close a location is to a partition's replicas. The replica on broker `besides` is ignored. */
   closeness(partition: BalancePartition, besides: BrokerId, site: Site): number {
     let sum = 0
     for (const id of partition.replicas) if (id !== besides) sum += closeness(this.broker(id).site, site)
@@ -63,9 +63,9 @@ export class ClusterLoad {
   }
 
   /**
-   * Computes each live broker's fair share of the total load, which includes the load of departing brokers. Bytes are
-   * divided in proportion to disk size. Replicas and writes are divided equally, because a larger disk does not make a
-   * broker faster.
+   * Computes each live broker's fair share of the total load. The total includes the load of departing brokers. Bytes
+   * are divided in proportion to disk size. The replica count and the write rate are divided equally, because a larger
+   * disk does not make a broker faster.
    */
   share(): void {
     if (this.live.length === 0) return

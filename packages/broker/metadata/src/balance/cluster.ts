@@ -5,9 +5,9 @@ export interface BalanceBroker {
   readonly rack: string | undefined
   readonly host: string | undefined
   /**
-   * `live` brokers can gain and lose replicas. `closed` brokers (cordoned or low on disk space) gain none. `leaving`
-   * brokers (draining or long dead) must lose all their replicas. `away` brokers (briefly down) neither gain nor lose
-   * any.
+   * `live` brokers can gain and lose replicas. `closed` brokers (cordoned or low on disk space) cannot gain replicas.
+   * `leaving` brokers (draining or down for a long time) must lose all their replicas. `away` brokers (briefly down)
+   * neither gain nor lose replicas.
    */
   readonly state: 'live' | 'closed' | 'leaving' | 'away'
   /** Total size of the broker's volumes, or undefined if unknown. */
@@ -24,13 +24,13 @@ export interface BalancePartition {
   readonly replicas: readonly BrokerId[]
   /** Size of one replica. */
   readonly bytes: number
-  /** The bytes that a move must copy. The rest is in the bucket. If undefined, the whole replica is copied. */
+  /** The bytes that a move must copy, excluding data in the bucket. Defaults to the size of the whole replica. */
   readonly copyBytes?: number | undefined
   /** Average bytes written per second. */
   readonly rate: number
   /**
-   * The reason why the partition must not be moved: it is already moving, or it was recently placed manually. A
-   * manually placed replica is still moved off a leaving broker.
+   * The reason why the partition must not be moved. Either it is already moving, or it was recently assigned manually.
+   * A manually assigned replica is still moved if its broker is leaving the cluster.
    */
   readonly pinned: 'moving' | 'by hand' | undefined
 }
@@ -53,8 +53,8 @@ export type MoveReason =
   /** `used` is the fraction of the disk that was in use, from 0 to 1. */
   | { readonly kind: 'disk'; readonly used: number }
   /**
-   * The resource whose load differs most between the two brokers. `from` and `to` are their loads before the move,
-   * where 1 is a fair share. `isEmpty` is true if the target had no load at all.
+   * The resource whose load differs most between the two brokers. `from` and `to` are the brokers' loads before the
+   * move, where 1 is a fair share. `isEmpty` is true if the target had no load at all.
    */
   | {
       readonly kind: 'balance'
@@ -68,7 +68,7 @@ export interface Move {
   readonly partition: BalancePartition
   readonly from: BrokerId
   readonly to: BrokerId
-  /** All replicas after the move. The new replica takes the position of the old one. */
+  /** The replica list after the move. The new replica takes the old replica's position in the list. */
   readonly replicas: readonly BrokerId[]
   readonly reason: MoveReason
 }
@@ -86,11 +86,11 @@ export interface Unplaceable {
 }
 
 export type UnplaceableReason =
-  /** All other live brokers have a replica already. */
+  /** All other live brokers already have a replica. */
   | { readonly kind: 'brokers'; readonly liveBrokers: number }
-  /** All remaining brokers are in racks that already have a replica. `rack` is where the replica is now. */
+  /** All remaining brokers are in racks that already have a replica. `rack` is the replica's current rack. */
   | { readonly kind: 'racks'; readonly rack: string | undefined }
-  /** All remaining brokers are on hosts that already have a replica. `host` is where the replica is now. */
+  /** All remaining brokers are on hosts that already have a replica. `host` is the replica's current host. */
   | { readonly kind: 'hosts'; readonly host: string | undefined }
   /** `spaceBytes` is the largest amount of free space on any suitable broker. */
   | { readonly kind: 'disk'; readonly spaceBytes: number }

@@ -7,8 +7,8 @@ export interface TierOffsets {
 }
 
 /**
- * Estimates how many of the leader's local bytes a new replica has to copy. A new replica skips the tiered records.
- * Assumes that all records have the same size.
+ * Estimates how many of the leader's local bytes a new replica has to copy, given that it skips tiered records. The
+ * estimate assumes that all records have the same size.
  */
 export function bytesToCopy(localBytes: number, { localStart = -1, tierEnd = -1, end = -1 }: TierOffsets): number {
   if (localStart < 0 || tierEnd <= localStart || end < tierEnd) return localBytes

@@ -5,7 +5,7 @@ import { forEachInSlices, type InSlices, sortInSlices } from './in-slices.ts'
 import { biggestFirst, equalTargetFor } from './targets.ts'
 import type { Plan } from './plan.ts'
 
-/** Moves data off disks that are too full. Moves no more bytes than necessary. */
+/** Moves data off disks that are too full, but no more data than necessary. */
 export function* relieveDisks(load: ClusterLoad, plan: Plan): InSlices<void> {
   const full = load.brokers
     .filter(({ state, excessBytes }) => (state === 'live' || state === 'closed') && excessBytes > 0)
@@ -19,7 +19,8 @@ function* relieve(load: ClusterLoad, plan: Plan, from: BrokerLoad): InSlices<voi
     if (partition.pinned === undefined && partition.bytes > 0) movable.push(partition)
   })
   const sorted = yield* sortInSlices(movable, biggestFirst)
-  // First move replicas that are no larger than the excess. Then move the smallest replica that covers the rest.
+  // First move the replicas that are no larger than the excess. Then move the smallest replica that covers the
+  // remaining excess.
   for (const [partitions, bytesMax] of [
     [sorted, () => from.excessBytes],
     [sorted.toReversed(), () => Infinity]

@@ -35,7 +35,7 @@ function* pairsOf({ brokers, live, mean }: ClusterLoad): InSlices<Pair[]> {
   return yield* sortInSlices(pairs, (left, right) => right.valueMax - left.valueMax)
 }
 
-/** Searches only the broker pairs that could yield a better move than the best one so far. */
+/** Searches only the broker pairs that could yield a better move than the best move found so far. */
 function* bestMove(
   load: ClusterLoad,
   plan: Plan,

@@ -1,6 +1,6 @@
 /**
- * A long computation that yields after each step of less than a millisecond, so that its caller can resume it later.
- * `finish` runs it to completion.
+ * A long computation that yields after each step, so that its caller can resume it later. Each step takes less than a
+ * millisecond. `finish` runs the computation to completion.
  */
 export type InSlices<Result> = Generator<undefined, Result, undefined>
 

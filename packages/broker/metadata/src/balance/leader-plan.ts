@@ -3,7 +3,7 @@ import type { BalanceCluster, BalancePartition, LeaderChange } from './cluster.t
 import { ClusterLoad } from './cluster-load.ts'
 import { forEachInSlices, type InSlices } from './in-slices.ts'
 
-/** Each broker's leader load, assuming that all planned changes are done and all leaders are preferred replicas. */
+/** The leader load that each broker will have after all planned changes, if every preferred replica is the leader. */
 export class LeaderPlan {
   readonly load: ClusterLoad
   readonly changes: LeaderChange[] = []
@@ -11,7 +11,8 @@ export class LeaderPlan {
   readonly #changed = new Set<BalancePartition>()
 
   constructor(cluster: BalanceCluster, changesMax: number) {
-    // A closed broker accepts no new replicas, but it can lead partitions that it hosts. Disk usage is irrelevant.
+    // A closed broker accepts no new replicas, but it can lead partitions that it already hosts. Disk usage is
+    // irrelevant for leadership.
     const brokers = Array.from(cluster.brokers, (broker) => ({
       ...broker,
       state: broker.state === 'closed' ? ('live' as const) : broker.state,
@@ -36,7 +37,7 @@ export class LeaderPlan {
     this.load.share()
   }
 
-  /** The live brokers that could take over as leader. A partition's replica order changes at most once per plan. */
+  /** Returns the live brokers that could become leader. A plan reorders a partition's replicas at most once. */
   candidates(partition: BalancePartition): BrokerLoad[] {
     if (this.#changed.has(partition) || partition.pinned === 'moving') return []
     const [, ...others] = partition.replicas

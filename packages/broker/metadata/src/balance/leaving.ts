@@ -32,7 +32,7 @@ function inOrder(left: Replica, right: Replica): number {
   return biggestFirst(left.partition, right.partition) || left.from.id - right.from.id
 }
 
-/** Whether a broker in a better location is temporarily down. If so, the replica waits so that it moves only once. */
+/** Whether a broker in a better location is temporarily down. If so, the move is delayed to avoid moving twice. */
 function waitsForSite(load: ClusterLoad, partition: BalancePartition, from: BrokerLoad, to: BrokerLoad): boolean {
   const closeness = load.closeness(partition, from.id, to.site)
   return load.brokers.some(

@@ -57,7 +57,7 @@ export class Pair {
   }
 }
 
-/** Returns the marginal gain per unit when a broker sheds a small amount of a resource. */
+/** Returns the marginal gain from moving one unit of a resource off a broker. */
 function slope(broker: BrokerLoad, resource: Resource, mean: Readonly<Amounts>): number {
   const share = broker.share[resource]
   return share === 0 ? 0 : (2 * (broker.load(resource) - 1) * mean[resource]) / share

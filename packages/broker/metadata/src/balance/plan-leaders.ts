@@ -6,9 +6,10 @@ import { biggestFirst, byName } from './targets.ts'
 import { isUneven, VALUE_MIN, valueOf } from './value.ts'
 
 /**
- * Plans the next changes of preferred leaders. It first moves leadership away from departing brokers. It then gives
- * each broker its fair share of leaders and writes. An empty plan means that no change is worthwhile. A partition's
- * leadership may pass through several brokers, one plan at a time, before it reaches an underloaded broker.
+ * Plans the next changes of preferred leaders. The first step moves leadership away from departing brokers. The second
+ * step evens out the leader count and the write load across brokers. An empty plan means that no change is worthwhile.
+ * A partition's leadership may pass through several brokers, one plan at a time, before it reaches an underloaded
+ * broker.
  */
 export function* planLeaders(
   cluster: BalanceCluster,
@@ -55,8 +56,8 @@ interface Candidate {
 }
 
 /**
- * Finds the most loaded broker that can hand off a leadership, and the change that reduces its load the most. Cost is
- * ignored, because all changes disrupt clients equally.
+ * Finds the most heavily loaded broker that can give up a leadership, and returns the change that reduces its load the
+ * most. Cost is ignored, because all changes are equally disruptive to clients.
  */
 function* bestChange(plan: LeaderPlan): InSlices<Candidate | undefined> {
   const most = (broker: BrokerLoad): number => Math.max(broker.load('replicas'), broker.load('rate'))

@@ -18,7 +18,7 @@ export class SimilarPartitions {
   readonly #from: BrokerLoad
   /** Smallest first. */
   readonly #partitions: readonly BalancePartition[]
-  /** The search position for each target broker. A partition that did not fit is not retried in the same plan. */
+  /** The search position for each target broker. If a partition did not fit, the same plan does not try it again. */
   readonly #found = new Map<BrokerLoad, number>()
   /** For each rack or host, the first partition that can move there. */
   readonly #foundForSite = new Map<Site, number>()
@@ -46,7 +46,7 @@ export class SimilarPartitions {
     return this.#partitions[next]
   }
 
-  /** If rack or host constraints forbid every move, one search is enough for all brokers in a rack or on a host. */
+  /** If rack or host constraints forbid every move, a single search covers all brokers in that rack or on that host. */
   #firstForSite(to: BrokerLoad, load: ClusterLoad): number {
     return entryOf(this.#foundForSite, to.site, () => this.#search(0, (one) => this.#keepsApart(one, to, load)))
   }

@@ -6,7 +6,7 @@ import { byName, targetFor } from './targets.ts'
 import type { Plan } from './plan.ts'
 import { sharesFewerRacks } from './site.ts'
 
-/** If a rack or host has several replicas of a partition, moves one replica to a rack or host that has fewer. */
+/** If a rack or host has several replicas of a partition, moves one of them to a rack or host with fewer replicas. */
 export function* spreadOut(load: ClusterLoad, plan: Plan): InSlices<void> {
   if (plan.full) return
   const movable: BalancePartition[] = []
@@ -28,7 +28,7 @@ interface CandidateMove {
   readonly reason: MoveReason
 }
 
-/** Returns the first move that helps. Tries the worst-placed replicas first, and the most beneficial brokers first. */
+/** Returns the first move that improves the placement. Starts with the worst-placed replicas and the best targets. */
 function betterTarget(load: ClusterLoad, partition: BalancePartition): CandidateMove | undefined {
   const closeness = ({ id, site }: BrokerLoad): number => load.closeness(partition, id, site)
   const sources = partition.replicas

@@ -15,8 +15,8 @@ export function keepsApart(load: ClusterLoad, partition: BalancePartition, from:
 }
 
 /**
- * Picks the best broker to take over a replica. It prefers the broker that is least likely to fail together with the
- * other replicas. Ties go to the broker that is least affected by the added load.
+ * Picks the best broker to take over a replica. Prefers the broker that is least likely to fail at the same time as the
+ * other replicas. In a tie, prefers the broker that is least affected by the added load.
  */
 export function targetFor(load: ClusterLoad, partition: BalancePartition, from: BrokerLoad): BrokerLoad | undefined {
   let best: BrokerLoad | undefined

@@ -2,7 +2,7 @@ import { type BrokerId, groupBy } from '@gregor/base'
 import type { BalanceBroker, BalanceCluster } from './cluster.ts'
 import { forEachInSlices, type InSlices } from './in-slices.ts'
 
-/** Smaller deviations are not reported. Individual brokers have the same tolerance. */
+/** Smaller deviations are not reported. The same tolerance applies to individual brokers. */
 const TOLERANCE_MAX = 0.1
 
 /** A set of brokers that cannot reach their fair share, because partitions must be spread across racks and hosts. */
@@ -17,7 +17,7 @@ export interface UnevenSite {
 }
 
 interface Site extends Pick<UnevenSite, 'rack' | 'host' | 'brokers'> {
-  /** The hosts of a rack. */
+  /** The hosts in a rack. */
   readonly hosts: readonly Site[]
   least: number
   most: number

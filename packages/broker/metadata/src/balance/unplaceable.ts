@@ -8,8 +8,8 @@ import { sharesFewerRacks } from './site.ts'
 
 /**
  * Returns the replicas that could not be placed elsewhere if `leaver` were removed. Placement fails if too few brokers
- * remain, if their disks are too full, or if one rack or host would hold more of the partition's replicas. Space that
- * is needed for the replicas of other leaving brokers does not count as free.
+ * remain, if their disks are too full, or if more of the partition's replicas would end up in one rack or on one host.
+ * Space that is needed for the replicas of other departing brokers does not count as free.
  */
 export function* unplaceable(cluster: BalanceCluster, leaver: BrokerId): InSlices<Unplaceable[]> {
   const brokers = Array.from(cluster.brokers, (broker) =>
@@ -22,7 +22,7 @@ export function* unplaceable(cluster: BalanceCluster, leaver: BrokerId): InSlice
   return yield* placeAll(load, load.broker(leaver), placed, equalTargetFor)
 }
 
-/** Returns the replicas that cannot be placed. `placed` holds the partitions as they are after the earlier moves. */
+/** Returns the replicas that cannot be placed. `placed` holds the state of the partitions after the earlier moves. */
 function* placeAll(
   load: ClusterLoad,
   from: BrokerLoad,

@@ -24,7 +24,7 @@ export class DeltaBuilder {
     else earlier.after = after
   }
 
-  /** A topic created in the same batch was never visible, so it is omitted. */
+  /** Omit a topic that was created in the same batch, because it was never visible. */
   removedTopic(topic: TopicImage): void {
     const changes = this.#partitions.get(topic.id)
     this.#partitions.delete(topic.id)

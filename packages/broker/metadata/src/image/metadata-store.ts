@@ -195,7 +195,7 @@ export class MetadataStore implements MetadataImage {
         if (this.#quorumMembers.delete(record.nodeId)) delta.quorumMember(record.nodeId)
         return undefined
       case 'reassignment':
-        // An earlier version that did not support reassignments may have removed the topic but left its reassignments.
+        // An older version without reassignment support may have removed the topic without removing its reassignments.
         if (this.#topics.has(record.topicId)) this.#reassignments.apply(record)
         return undefined
       case 'acl':

@@ -1,7 +1,7 @@
 import type { PartitionIndex, TopicId } from '@gregor/base'
 import type { Reassignment, ReassignmentRecord } from '../reassignment.ts'
 
-/** The partitions being reassigned. There are few of them, so this state is not stored with each partition. */
+/** The partitions that are being reassigned. This state is rare, so it is not stored with every partition. */
 export class Reassignments {
   readonly #byTopic = new Map<TopicId, Map<PartitionIndex, Reassignment>>()
 

@@ -1,7 +1,7 @@
-/** A node that has no bucket announces this pseudo-feature. Earlier versions ignore it and never announce it. */
+/** A node without a bucket announces this pseudo-feature. Older versions ignore it and never announce it. */
 const noBucket = 'gregor.bucket=0-0'
 
-/** Extends a node's announced features to show whether it has a bucket configured. */
+/** Returns a node's announced features, including an indication of whether the node has a bucket configured. */
 export const withBucketSupport = (features: string, hasBucket: boolean): string =>
   hasBucket ? features : `${features},${noBucket}`
 

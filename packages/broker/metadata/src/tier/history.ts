@@ -6,7 +6,7 @@ import { originOf, type TopicHistory } from './origins.ts'
 
 type Image = Pick<MetadataImage, 'configOverrides'>
 
-/** Stored as configs of a non-Kafka resource type. The key is a term id, and the value is the term's end. */
+/** Terms are stored as configs of a non-Kafka resource type. The key is a term id, and the value is the term's end. */
 const RESOURCE_TYPE = 1_018
 const open = 'open'
 
@@ -23,7 +23,7 @@ export function termRecords(image: Image, id: string, index: number): ConfigReco
   return [...(current === undefined ? [] : [record(current, String(index))]), record(id, open)]
 }
 
-/** The part of a topic's history that was read from the bucket when the topic was restored or undeleted. */
+/** Returns the part of a topic's history that was read from the bucket during a restore or undelete. */
 export function inheritedHistoryOf(image: Image, topicId: TopicId): TopicHistory {
   const origin = originOf(image, topicId)
   return origin?.history ?? { terms: {}, uncheckedBelowEpoch: origin?.epoch ?? 0 }

@@ -16,14 +16,14 @@ export interface KeptTopic {
 }
 
 /**
- * Tracks the objects left over when a topic is deleted or its tiered storage is disabled. In the state `emptying`, the
- * objects are being deleted. In the state `swept`, none are left, but a late upload may still arrive.
+ * Tracks the objects that remain after a topic is deleted or its tiered storage is disabled. In the `emptying` state,
+ * the objects are being deleted. In the `swept` state, all objects are gone, but a late upload may still arrive.
  */
 export type Leftover = KeptTopic | { readonly state: 'emptying' | 'swept' }
 
 type Image = Pick<MetadataImage, 'configOverrides'>
 
-/** Stored as configs of a non-Kafka resource type. The key is a topic id, and the value is JSON. */
+/** These entries are stored as configs of a non-Kafka resource type. The key is a topic id, and the value is JSON. */
 const RESOURCE_TYPE = 1_007
 
 export function leftoverOf(image: Image, topicId: TopicId): Leftover | undefined {

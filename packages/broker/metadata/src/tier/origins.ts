@@ -10,27 +10,27 @@ import type { MetadataImage } from '../types.ts'
 export interface TopicHistory {
   /** Maps each term id to the metadata index at which the term ended, or to null if it has not ended. */
   readonly terms: Readonly<Record<string, number | null>>
-  /** An object whose leader epoch is below this value is valid in any term, because its term was not restored. */
+  /** An object with a lower leader epoch is valid regardless of its term, because that term was not restored. */
   readonly uncheckedBelowEpoch: number
   /**
-   * An object whose metadata index is below this value is valid in any term. This is needed because a quorum that was
-   * recovered from a stale copy has lost some of its own terms.
+   * An object with a metadata index below this value is valid regardless of its term. This is needed because a quorum
+   * that was recovered from a stale copy has no record of some of its own terms.
    */
   readonly uncheckedBelowIndex?: number
 }
 
-/** The records that the bucket held for a partition when its topic was restored or undeleted. */
+/** The range of a partition's records that was in the bucket when the topic was restored or undeleted. */
 export interface PartitionOrigin {
   readonly startOffset: number
   readonly endOffset: number
-  /** The leader epochs of these records. */
+  /** The leader epochs of the records in this offset range. */
   readonly epochs: readonly (readonly [epoch: number, startOffset: number])[]
 }
 
 /**
- * Describes where the logs of a restored or undeleted topic start. It is stored in the metadata, so all replicas start
- * identically and need not access the bucket. It is kept as long as the topic exists, because a broker may return at
- * any time with an older log.
+ * Describes where the logs of a restored or undeleted topic start. The origin is stored in the metadata, so that all
+ * replicas start in the same state without accessing the bucket. The origin is kept as long as the topic exists,
+ * because a broker may come back with an older log at any time.
  */
 export interface TopicOrigin {
   /** The topic's first leader epoch after the restore. All earlier records have lower epochs. */
@@ -40,7 +40,7 @@ export interface TopicOrigin {
   readonly history?: TopicHistory | undefined
 }
 
-/** Stored as configs of a non-Kafka resource type. The resource name is a topic id, and the value is JSON. */
+/** Origins are stored as configs of a non-Kafka resource type, with a topic id as the name and a JSON value. */
 const RESOURCE_TYPE = 1_008
 const key = 'origin'
 

@@ -126,7 +126,8 @@ test('agrees with a naive search of the ACL list after any sequence of additions
       const store = new MetadataStore()
       const left: Acl[] = []
       for (const [index, { acl: one, remove, again }] of steps.entries()) {
-        // Usually remove an existing ACL. In CVE-2024-27309, removing one of several ACLs disabled the remaining ACLs.
+        // In most cases, remove an ACL that exists. In CVE-2024-27309, removing one of several ACLs disabled the
+        // others.
         const chosen = remove ? (left[again] ?? one) : one
         const record: MetadataRecord = { type: remove ? 'removeAcl' : 'acl', acl: chosen }
         store.replay(index + 1, decodeMetadataBatch(encodeMetadataBatch([record])))

@@ -23,6 +23,6 @@ test('during an upgrade, older brokers preserve ACLs as configs of an unknown re
   expect(configs.map(({ value }) => value)).toEqual(['', undefined])
   for (const { resourceType } of configs) expect(Object.values(ConfigResourceType)).not.toContain(resourceType)
   expect(new Set(configs.map(({ resourceName }) => resourceName)).size).toBe(1)
-  // Those brokers write the ACLs into a snapshot as configs. This version reads them back as ACLs.
+  // Older brokers write the ACLs into a snapshot as configs. This version reads them back as ACLs.
   expect(decodeMetadataBatch(MetadataBatch.encode({ records: configs.map((config) => ({ config })) }))).toEqual(records)
 })

@@ -55,7 +55,7 @@ export function afterMove(cluster: Cluster, move: Pick<Move, 'partition' | 'from
   }
 }
 
-/** Returns a generator of numbers from 0 to 1 that depend only on the seed (mulberry32). */
+/** Returns a deterministic, seeded generator of numbers between 0 and 1 (mulberry32). */
 export function randomFrom(seed: number): () => number {
   let state = seed
   return () => {
@@ -176,7 +176,8 @@ export function shuffled(cluster: Cluster, seed: number): Cluster {
 }
 
 /**
- * Creates brokers with plenty of space and thirty partitions each. The partitions have three replicas and skewed sizes.
+ * Creates brokers that each have thirty partitions and plenty of space. Each partition has three replicas, and the
+ * partition sizes are skewed.
  */
 export function evenCluster(size: {
   readonly brokers: number

@@ -152,7 +152,8 @@ describe('planMoves', () => {
     )
   })
 
-  // A cluster that was barely within the tolerance may now exceed it and need several moves. Most need none.
+  // A cluster that was barely within the tolerance may now exceed it and need several moves. Most clusters need no
+  // moves.
   test('moves almost nothing when rates change slightly', () => {
     const sizes = fc.record({ brokers: fc.integer({ min: 6, max: 14 }), racks: fc.constantFrom(0, 3), seed: fc.nat() })
     const movedShares = fc

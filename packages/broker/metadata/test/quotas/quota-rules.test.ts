@@ -22,7 +22,7 @@ const named = [
 ]
 
 describe('quota resolution', () => {
-  // As in ClientQuotaManagerTest of Apache Kafka.
+  // These cases follow Apache Kafka's ClientQuotaManagerTest.
   test.each([
     ['a (user, client id) quota to a user quota', 'userA', 'client1', 5000],
     ['a user quota to the default quotas', 'userA', 'client2', 4000],

@@ -12,9 +12,9 @@ export interface Link {
 export type History = Pick<PartitionLog, 'endOffsetForEpoch' | 'nextEpoch' | 'logStartOffset'>
 
 /**
- * Returns the offset up to which an object matches the log. Returns undefined if the epochs in the object's footer are
- * needed to decide. After an unclean election, the object may contain a divergent history. Two logs match up to the
- * point where their last common epoch ends in either log (KIP-101).
+ * Returns the offset up to which an object matches the log, or undefined if this cannot be determined without the
+ * epochs in the object's footer. After an unclean election, the object may contain a divergent history. Two logs match
+ * up to the point where their last common epoch ends in either log (KIP-101).
  */
 export function agreesUpTo(object: TierObject, log: History, epochs?: LogPrefix['epochs']): number | undefined {
   const endOfEpoch = (epoch: number): number | undefined => {
@@ -23,7 +23,7 @@ export function agreesUpTo(object: TierObject, log: History, epochs?: LogPrefix[
   }
   const endOfLast = endOfEpoch(object.lastEpoch)
   if (endOfLast !== undefined) return Math.min(object.endOffset, endOfLast)
-  // A log that has lost its epoch checkpoint knows only the epochs of its local records.
+  // If a log has lost its epoch checkpoint, only the epochs of its local records are known.
   const oldest = log.nextEpoch(LeaderEpoch(-1))
   if (oldest === undefined || object.endOffset <= oldest.startOffset) return object.endOffset
   if (epochs === undefined) return undefined

@@ -2,7 +2,7 @@ import { LeaderEpoch, Offset, ProducerId } from '@gregor/base'
 import type { AbortedTransaction, LogPrefix } from '@gregor/log'
 import { crc32c, readInt64, writeInt64 } from '@gregor/protocol'
 
-/** The start of a batch, and the largest timestamp of all batches before it. */
+/** The position of a batch, and the largest timestamp among all earlier batches. */
 export interface IndexEntry {
   readonly position: number
   readonly baseOffset: number
@@ -13,7 +13,7 @@ export interface IndexEntry {
 export interface Footer extends Omit<LogPrefix, 'endOffset'> {
   /** Sorted by offset. The first batch always has an entry. */
   readonly index: readonly IndexEntry[]
-  /** All aborted transactions that overlap this object, even if they end later. A read then needs no other object. */
+  /** All aborted transactions that overlap this object, even if they end later, so a read needs only this object. */
   readonly aborted: readonly AbortedTransaction[]
 }
 
@@ -22,7 +22,10 @@ export class DamagedObjectError extends Error {
 }
 
 const MAGIC = 0x47_52_54_31 // "GRT1" in ASCII.
-/** The magic number, a CRC-32C of the rest, and the counts of index entries, aborted transactions and epochs. */
+/**
+ * The header holds the magic number, a CRC-32C of the remaining bytes, and three counts: index entries, aborted
+ * transactions and epochs.
+ */
 const HEAD_BYTES = 20
 
 /** The footer consists of a header, three tables of int64 rows, and the producer snapshot. */

@@ -11,14 +11,14 @@ export interface Stamp {
   readonly index: number
 }
 
-/** The fields encoded in a segment object's key. With them, retention and lookups need only a bucket listing. */
+/** The fields encoded in a segment object's key, so that retention and lookups need only a bucket listing. */
 export interface SegmentFacts {
   readonly baseOffset: number
   /** The first offset after the object. */
   readonly endOffset: number
   /** The leader epoch of the last record. */
   readonly lastEpoch: number
-  /** The largest record timestamp, or the segment's time if the records have no timestamps. */
+  /** The largest record timestamp, or the segment's timestamp if the records have none. */
   readonly maxTimestampMs: number
   /** The total size of the batches, which is also where the footer starts. */
   readonly recordBytes: number

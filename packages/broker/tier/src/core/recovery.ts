@@ -10,9 +10,9 @@ const lastOf = (objects: readonly TierObject[]): TierObject =>
   objects.reduce((best, one) => ((one.lastEpoch - best.lastEpoch || one.endOffset - best.endOffset) > 0 ? one : best))
 
 /**
- * Returns the last object uploaded by the most recent leader. After an unclean election, an earlier leader may have
- * uploaded higher offsets. Those offsets are ignored. An object of unknown origin may belong to a discarded history, so
- * it may follow one of this cluster's objects only if it continues that object exactly.
+ * Returns the last object that the most recent leader uploaded. After an unclean election, an earlier leader may have
+ * uploaded higher offsets. Those offsets are ignored. An object of unknown origin may belong to a discarded history. It
+ * is accepted after one of this cluster's objects only if it continues exactly where that object ends.
  */
 export function newestOf(own: readonly TierObject[], unknown: readonly TierObject[]): TierObject {
   if (own.length === 0) return lastOf(unknown)

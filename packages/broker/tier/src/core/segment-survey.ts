@@ -39,7 +39,10 @@ export class SegmentSurvey {
   maxTimestampMs = -1
   readonly #fromOffset: number
   #position = 0
-  /** The batch being scanned. For `combinedBytes` bytes, the upload checksum is derived from the batch's own CRC. */
+  /**
+   * The batch that is being scanned. `combinedBytes` is the number of bytes whose contribution to the upload checksum
+   * is derived from the batch's own CRC.
+   */
   #batch = { offset: 0, leftBytes: 0, crc: 0, wantedCrc: 0, combinedBytes: 0 }
   #nextOffset: number
 

@@ -3,7 +3,7 @@ import { countDeletable, type LocalSegment, localRetention, type LogConfig } fro
 import type { UploadHold } from '../reports.ts'
 import type { Link } from './chain.ts'
 
-/** A log that spans local disk and the bucket. */
+/** A log that is stored partly on local disk and partly in the bucket. */
 export interface TwoTiers {
   readonly config: LogConfig
   /** The objects that cover the offsets from the log start offset to `tierEndOffset` without gaps. */
@@ -31,7 +31,7 @@ export function onlyLocal({ segments, tierEndOffset }: Pick<TwoTiers, 'segments'
     })
 }
 
-/** Returns the log start offset after applying retention. A record in both tiers is counted only once (kafka#22661). */
+/** Returns the log start offset after retention. A record that is in both tiers counts only once (kafka#22661). */
 export function retainedFrom(
   log: TwoTiers,
   bounds: { readonly logStartOffset: Offset; readonly highWatermark: Offset }
@@ -49,7 +49,7 @@ export function retainedFrom(
 const timeOf = ({ maxTimestampMs, createdMs }: LocalSegment): TimestampMs =>
   maxTimestampMs >= 0 ? maxTimestampMs : createdMs
 
-/** Returns the next segment to upload. All its records are committed, and none belongs to an open transaction. */
+/** Returns the next segment to upload. It must contain only committed records and no open transactions. */
 export function nextUpload(log: TwoTiers, lastStableOffset: number): LocalSegment | undefined {
   const isDue = uploadHold(log, lastStableOffset) === 'due'
   return isDue ? log.segments.find(({ endOffset }) => endOffset > log.tierEndOffset) : undefined

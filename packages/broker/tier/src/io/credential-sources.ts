@@ -42,7 +42,7 @@ function credentialsOf(fields: Fields): Credentials {
   if (Number.isNaN(expiresMs)) throw new Error('the expiration time cannot be parsed')
   const word = (name: Parameters<Fields>[0]): string => {
     const value = fields(name)
-    // Reject invalid characters here, because the error for an invalid HTTP header would leak the value.
+    // Reject invalid characters here. Otherwise, the error about an invalid HTTP header would leak the value.
     if (typeof value === 'string' && /^[!-~]+$/.test(value)) return value
     throw new Error(`${name} is missing, or contains spaces or invalid characters`)
   }
@@ -137,7 +137,7 @@ function jsonFields(text: string): Fields {
     const fields = JSON.parse(text) as Readonly<Record<string, unknown>> | null
     return (name) => fields?.[name]
   } catch {
-    // The parser's own error would quote the text, which may contain secrets.
+    // Do not rethrow the parser's error. It quotes the response text, which may contain secrets.
     throw new Error('the response is not valid JSON')
   }
 }

@@ -45,12 +45,13 @@ export class HttpClient {
     this.#timeoutMs = timeoutMs
   }
 
-  /** Rejects with a BucketError, the abort reason or the body's error. It stops reading the body before it rejects. */
+  /** Rejects with a BucketError, the abort reason or the body's error. The body is not read again after a rejection. */
   async send(request: HttpRequest): Promise<HttpResponse> {
     const { method, url, body, signal } = request
     signal.throwIfAborted()
     const headers = { ...request.headers, ...(body && { 'content-length': String(body.sizeBytes) }) }
-    // The object store closes the connection when it rejects a request. If the body is in flight, the response is lost.
+    // The object store closes the connection when it rejects a request. The response is lost if the client is still
+    // sending the body.
     const expectsContinue = (body?.sizeBytes ?? 0) > SMALL_BYTES
     const [client, agent] = url.protocol === 'https:' ? [https, this.#secure] : [http, this.#plain]
     const expect = expectsContinue && { expect: '100-continue' }
@@ -147,7 +148,7 @@ class Exchange {
     })
   }
 
-  /** Resolves when the chunk may be overwritten. */
+  /** Resolves when the caller can safely reuse the chunk's buffer. */
   async #write(chunk: Uint8Array): Promise<void> {
     for (let at = 0; at < chunk.length && !this.#isOver; at += PIECE_BYTES) {
       this.#deadline.refresh()

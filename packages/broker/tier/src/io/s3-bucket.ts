@@ -40,7 +40,7 @@ class S3Client implements S3Bucket {
   readonly #credentials: RenewedCredentials
   readonly #retryPausesMs: readonly number[]
   readonly #closed = new AbortController()
-  /** The signer derives one signing key per secret and day. */
+  /** The signer derives one signing key for each combination of secret and day. */
   readonly #signingKeys = new Map<string, ArrayBuffer>()
 
   constructor(settings: S3Settings, { environment, retryPausesMs = RETRY_PAUSES_MS }: S3Options) {
@@ -59,7 +59,8 @@ class S3Client implements S3Bucket {
     checksum.writeUInt32BE(body.crc32c >>> 0)
     const headers = { 'x-amz-checksum-crc32c': checksum.toString('base64'), ...(ifAbsent && { 'if-none-match': '*' }) }
     const response = await this.#call({ action: 's3:PutObject', method: 'PUT', key, headers, body, signal })
-    // Local segments are deleted after an upload, so a server that always returns 200 must not pass for a bucket.
+    // Require an ETag, because local segments are deleted after an upload. A server that returns 200 for every request
+    // must not be mistaken for a bucket.
     if (response.headers.etag === undefined) throw unexpectedResponse(this.#address, 's3:PutObject', 'no ETag')
   }
 

@@ -15,7 +15,7 @@ export class DamagedRecordsError extends DamagedObjectError {
   }
 }
 
-/** Whether a batch is complete, matches its checksum and lies within the offsets of its object. */
+/** Whether a batch is complete, has a valid checksum and lies within its object's offset range. */
 export function isIntact(bytes: Buffer, at: number, object: TierObject): boolean {
   return (
     hasWholeBatch(bytes, at) &&

@@ -6,9 +6,9 @@ import type { TierObject } from '../core/object-keys.ts'
 import type { TierPorts } from '../ports.ts'
 import { SpareBuffers } from './spare-buffers.ts'
 
-/** The bytes fetched per request. If chunks were smaller, requests would cost more than storage (aiven#538). */
+/** The number of bytes fetched per request. With smaller chunks, requests would cost more than storage (aiven#538). */
 export const CHUNK_BYTES = 4 * 1024 * 1024
-/** A batch may span two chunks. If the cache were smaller, every fetch would need a request to the bucket. */
+/** A batch can span two chunks. With a smaller cache, every fetch would need a request to the bucket. */
 const BYTES_MIN = 2 * CHUNK_BYTES
 /** The maximum number of concurrent requests. Each request holds a chunk in memory until the chunk is on disk. */
 const FETCHES_MAX = 8
@@ -16,7 +16,7 @@ const FETCHES_MAX = 8
 const AHEAD_FETCHES_MAX = 6
 /** The maximum number of chunks kept in memory while disk writes are failing. */
 const UNWRITTEN_MAX = 4
-/** Chunk files stay open, because opening and closing one for each fetch would take longer than reading it. */
+/** Chunk files are kept open, because opening and closing a file for each fetch would take longer than the read. */
 const OPEN_FILES = { openMax: 16, idleMs: 5000, dirs: 1, dirOf: () => undefined }
 
 interface Chunk {
@@ -78,7 +78,7 @@ export class ChunkCache {
     await Promise.all(chunksOf(object, position, length).map((number) => this.#load(object, number)))
   }
 
-  /** Starts prefetching the range, within the limits of the free request slots and cache space. */
+  /** Starts prefetching the range, as far as the free request slots and cache space allow. */
   loadAhead(object: TierObject, position: number, length: number): void {
     for (const number of chunksOf(object, position, length)) {
       if (this.#loading.size >= Math.min(AHEAD_FETCHES_MAX, this.bytesMax / CHUNK_BYTES / 4)) return
@@ -172,7 +172,7 @@ export class ChunkCache {
     await this.#open.use(path, 'create', (file) => file.write([bytes], 0))
   }
 
-  /** Evicts unused chunks until both the total size and the size of memory-only chunks are within their limits. */
+  /** Evicts unused chunks until the cache is within both its total size limit and its memory limit. */
   #evictToFit(): void {
     for (const [name, chunk] of this.#chunks) {
       if (this.#bytes <= this.bytesMax && this.#unwritten <= UNWRITTEN_MAX) return

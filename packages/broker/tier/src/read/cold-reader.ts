@@ -29,21 +29,24 @@ const FAILURE_PAUSE_MS = 1000
 /** The minimum interval between bucket listings triggered by missing records. */
 const RELIST_MS = 10_000
 /**
- * How long a fetch may use the data that was loaded for it, even after the data has been evicted. Without this grace
- * period, an overloaded cache would never serve any fetch.
+ * How long the data that was loaded for a fetch remains available to that fetch, even after eviction. Without this
+ * grace period, an overloaded cache would never serve any fetch.
  */
 const LOADED_MS = 5000
 /** The maximum number of readers per partition. It limits both the tracked offsets and the loads in progress. */
 const READERS_MAX = 64
 
-/** Reads a partition's records from the bucket when they no longer exist locally. */
+/** Reads a partition's records from the bucket after the local copies have been deleted. */
 export class ColdReader implements ColdRecords {
   readonly #options: ColdReaderOptions
   /** The offsets at which recent reads ended. */
   readonly #nextOffsets = new Set<number>()
-  /** Loads in progress, by offset. Fetches poll many times a second, and a hung bucket takes minutes to fail. */
+  /**
+   * The loads in progress, by offset. They are tracked because fetches poll many times a second, while a request to an
+   * unresponsive bucket takes minutes to fail.
+   */
   readonly #loading = new Map<number, Promise<void>>()
-  /** When each offset was loaded. An entry is removed when its offset is read. */
+  /** The time at which each offset was loaded. An entry is removed when its offset is read. */
   readonly #loadedMs = new Map<number, number>()
   #pause: Promise<void> | undefined
   #listedMs = -Infinity

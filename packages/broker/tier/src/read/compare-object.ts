@@ -7,8 +7,8 @@ import type { TierServices } from '../services.ts'
 import { readObject } from './object-reader.ts'
 
 /**
- * Whether the last batch before `endOffset` is the same in the object and in the log. Comparing the batch headers is
- * enough, because they contain the checksum, timestamp and producer.
+ * Whether the object and the log have the same last batch before `endOffset`. Comparing the batch headers is enough,
+ * because they contain the checksum, timestamp and producer.
  */
 export async function endsLikeLog(
   { footers, ranges }: Pick<TierServices, 'footers' | 'ranges'>,

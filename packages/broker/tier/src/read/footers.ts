@@ -3,7 +3,10 @@ import type { Bucket } from '../bucket.ts'
 import { decodeFooter, type Footer } from '../core/footer.ts'
 import type { TierObject } from '../core/object-keys.ts'
 
-/** The limit on the total stored size of cached footers. 1 GiB of records has a 0.4 MB footer (1.2 MB in memory). */
+/**
+ * The maximum total size of the cached footers, measured as stored in the bucket. The footer for 1 GiB of records takes
+ * 0.4 MB in the bucket and 1.2 MB in memory.
+ */
 const BYTES_MAX = 16 * 1024 * 1024
 /** Limits concurrent requests, because a fetch may span thousands of partitions and each request needs a connection. */
 const FETCHES_MAX = 8

@@ -22,7 +22,7 @@ export interface ObjectRead {
   readonly batchBytesMax?: number | undefined
 }
 
-/** The header of the batch that contains an offset is within this many bytes of the indexed position. */
+/** The header of the batch that contains an offset is at most this many bytes past the position in the index. */
 export const SEEK_BYTES = INDEX_INTERVAL_BYTES + BATCH_HEADER_BYTES
 
 /** Returns a position at or before the batch that contains `offset`. */
@@ -58,7 +58,7 @@ export async function readObject(open: OpenObject, wanted: ObjectRead): Promise<
   let bytes = await open.read(position, SEEK_BYTES + maxBytes)
   let at = 0
   let expected = entryBefore(open.footer, fromOffset)?.baseOffset
-  // If compaction left a gap here, the wanted batch may be the one at the next index entry.
+  // If compaction left a gap here, the requested batch may be the one at the next index entry.
   for (; position + at < object.recordBytes; at += batchBytesOf(bytes, at)) {
     if (at + BATCH_HEADER_BYTES > bytes.length)
       [position, bytes, at] = [position + at, await open.read(position + at, SEEK_BYTES + maxBytes), 0]
@@ -103,7 +103,10 @@ async function isGap({ object, footer, read }: OpenObject, offset: number, posit
   return true
 }
 
-/** The caller has checked the first batch. A batch after a gap is included only if the next one confirms the gap. */
+/**
+ * The caller has already checked the first batch. A batch that follows an offset gap is included only if the next batch
+ * confirms the gap.
+ */
 function wholeBatches(
   bytes: Buffer,
   object: TierObject,

@@ -9,7 +9,7 @@ export interface S3Address {
   readonly url: string
 }
 
-/** Assumes that the settings have already been validated with the node's config. */
+/** Assumes that the settings were already validated as part of the node's config. */
 export function addressOf(settings: S3Settings): S3Address {
   const bucket = settings['gregor.tier.bucket']!
   const { protocol, host, hostname } = new URL(settings['gregor.tier.endpoint']!)

@@ -10,7 +10,7 @@ export interface Credentials {
 const RENEW_BEFORE_MS = 5 * 60_000
 const RENEW_PAUSE_MS = 10_000
 
-/** Renews credentials early. While the old ones are still valid, a slow or failed renewal does not affect requests. */
+/** Renews credentials early, so that a slow or failed renewal affects no requests until the old ones expire. */
 export class RenewedCredentials {
   readonly #fetch: () => Promise<Credentials>
   readonly #wallMs: () => number
@@ -31,7 +31,10 @@ export class RenewedCredentials {
     return held
   }
 
-  /** Renews the credentials in the background, unless that was done recently. Also called if the store rejects them. */
+  /**
+   * Renews the credentials in the background, unless they were renewed recently. Also called when the object store
+   * rejects the credentials.
+   */
   renewSoon(): void {
     if (this.#wallMs() - this.#fetchedMs >= RENEW_PAUSE_MS) this.#renew().catch(() => {})
   }

@@ -12,7 +12,7 @@ export class TransientError extends BucketError {
   }
 }
 
-/** The store rejected the credentials, but it may accept them after they are renewed. */
+/** Thrown if the object store rejects the credentials. The request may succeed with renewed credentials. */
 export class CredentialsError extends BucketError {
   constructor(message: string) {
     super('forbidden', message)
@@ -89,7 +89,7 @@ export function unexpectedResponse({ url }: S3Address, action: S3Action, what: s
   )
 }
 
-/** Uses only the code and the message. The other elements repeat parts of the request, including its token. */
+/** Uses only the code and the message. The other XML elements echo parts of the request, including the token. */
 export function errorSummary(status: number, body: string): string {
   const words = [textOf(body, 'Code'), textOf(body, 'Message')].filter((text) => text !== undefined).join(': ')
   return `${status} ${words.replaceAll(/\s+/g, ' ').replace(/\.$/, '').slice(0, 300)}`.trim()

@@ -23,7 +23,7 @@ export interface ListPage {
   readonly continuationToken: string | undefined
 }
 
-/** Parses ListObjectsV2. Returns undefined for any other document, so that it is not mistaken for an empty listing. */
+/** Parses a ListObjectsV2 response. For any other document, returns undefined rather than an empty listing. */
 export function parseList(xml: string): ListPage | undefined {
   const truncated = textOf(xml, 'IsTruncated')
   if (!xml.trimEnd().endsWith('</ListBucketResult>') || truncated === undefined) return undefined

@@ -28,7 +28,7 @@ async function listNotes(bucket: Bucket, topicId: TopicId): Promise<HistoryNote[
     .sort((left, right) => right.number - left.number)
 }
 
-/** Writes the history object for a term unless it already exists. Deletes the older ones that it supersedes. */
+/** Writes a term's history object unless it already exists. Deletes the older history objects that it supersedes. */
 export async function noteHistory(
   bucket: Bucket,
   topicId: TopicId,
@@ -45,7 +45,7 @@ export async function latestHistory(bucket: Bucket, topicId: TopicId): Promise<T
   let latest: { readonly term: string; readonly history: TopicHistory } | undefined
   for (const { key, term } of await listNotes(bucket, topicId)) {
     const history = await readJson<TopicHistory>(bucket, key, isHistory)
-    // A broker with stale metadata may have written the history for an old term after the history for a later term.
+    // A broker with stale metadata may have written an old term's history after a newer term's history was written.
     if (history !== undefined && (latest === undefined || latest.term in history.terms)) latest = { term, history }
   }
   return latest?.history

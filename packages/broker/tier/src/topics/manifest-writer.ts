@@ -11,7 +11,7 @@ export class ManifestWriter {
   readonly #ports: TopicPorts
   /** The topic manifests that are known to be in the bucket. */
   readonly #written = new Map<TopicId, string>()
-  /** Undefined at first, because a previous controller may have written a heartbeat. */
+  /** Initially undefined, because a previous controller may have written a heartbeat. */
   #hasWrittenHeartbeat: boolean | undefined
 
   constructor(ports: TopicPorts) {

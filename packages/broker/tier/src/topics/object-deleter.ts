@@ -8,7 +8,10 @@ import type { TopicPorts } from './ports.ts'
 
 const DELETIONS_MAX = 8
 
-/** Deletes the objects of topics that are deleted or no longer tiered. Resumes from the metadata after a failover. */
+/**
+ * Deletes the objects of topics that were deleted or are no longer tiered. After a failover, the new controller resumes
+ * the deletion based on the metadata.
+ */
 export class ObjectDeleter {
   readonly #ports: TopicPorts
   readonly #deletions = new Semaphore(DELETIONS_MAX)

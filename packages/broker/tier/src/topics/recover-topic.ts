@@ -17,7 +17,7 @@ import { type PartitionSurvey, surveyTopic } from './survey-topic.ts'
 
 /**
  * Any leaders that were elected after the last upload had higher epochs. The restored topic must skip those epochs,
- * because clients remember them. Skipping them also keeps late uploads from being mistaken for new records.
+ * because clients remember them. Skipping them also prevents late uploads from being mistaken for new records.
  */
 const EPOCH_MARGIN = 1000
 

@@ -2,7 +2,7 @@ import type { Gap } from '../core/recovery.ts'
 
 export interface RecoveryOptions {
   readonly dryRun: boolean
-  /** If true, a partition that has gaps starts after the last gap. Its earlier objects are deleted. */
+  /** If true, a partition with gaps is restored from the end of the last gap. Earlier objects are deleted. */
   readonly acceptLoss: boolean
 }
 
@@ -18,7 +18,7 @@ export interface RestoreRequest extends RecoveryOptions {
 export interface RecoveredPartition {
   readonly partition: number
   readonly startOffset: number
-  /** The offset of the next record. Any original records at or after this offset were never uploaded. */
+  /** The offset of the next record. The original topic may have had more records, but they were never uploaded. */
   readonly endOffset: number
   readonly bytes: number
   /** The largest timestamp in the partition's last object, or null if there is none. */
@@ -34,7 +34,7 @@ export interface RecoveredTopic {
    * `restored` means that the topic would be restored.
    */
   readonly outcome: 'restored' | 'exists' | 'deleted' | 'failed'
-  /** Sentences that describe how the restored topic differs from the original, or why the restore failed. */
+  /** Notes on how the restored topic differs from the original, or on why the restore failed. */
   readonly remarks: readonly string[]
   readonly partitions: readonly RecoveredPartition[]
 }

@@ -8,7 +8,7 @@ import { notedTopics, readNote, readHeartbeat, type ClusterHeartbeat, type Topic
 import type { TopicPorts } from './ports.ts'
 import type { RecoveredTopic, RestoreReport, RestoreRequest } from './recovery-reports.ts'
 
-/** The restore was rejected before it changed anything. The message says what to do. */
+/** Thrown if a restore is rejected before it has changed anything. The message explains how to proceed. */
 class RestoreRefusedError extends Error {
   override readonly name = 'RestoreRefusedError'
 }
@@ -24,7 +24,7 @@ interface Noted {
   readonly note: TopicNote
 }
 
-/** Recreates the topics that the bucket holds, and takes over the prefix. If interrupted, it can be called again. */
+/** Recreates the topics in the bucket, and takes over the prefix. An interrupted restore can be run again. */
 export async function restore(ports: TopicPorts, request: RestoreRequest): Promise<RestoreReport> {
   const place = checkLocation(ports, request.from)
   const found = await ports.prefix.look()
@@ -127,7 +127,7 @@ async function restoreTopic(
   return recoverTopic(ports, { topicId, manifest, kept }, request).catch((error: unknown) => failure(topic, error))
 }
 
-/** Damaged data affects only its own topic, but a bucket failure aborts the entire restore. */
+/** Damaged data affects only one topic, but a bucket failure aborts the entire restore. */
 function failure({ name, topicId }: Pick<RecoveredTopic, 'name' | 'topicId'>, error: unknown): RecoveredTopic {
   if (!(error instanceof DamagedObjectError)) throw error
   return { name, topicId, outcome: 'failed', remarks: [`In the bucket, ${error.message}.`], partitions: [] }

@@ -29,7 +29,7 @@ export interface SurveyOptions {
   readonly keepsGaps: boolean
 }
 
-/** Returns one result per partition. There may be more than `partitions` if the topic was expanded later. */
+/** Returns one result per partition. If partitions were added to the topic, the count can exceed `partitions`. */
 export async function surveyTopic(
   bucket: Bucket,
   topicId: TopicId,

@@ -18,7 +18,7 @@ export class TopicKeeper {
   #workers: { readonly manifestWriter: ManifestWriter; readonly objectDeleter: ObjectDeleter } | undefined
   /** The jobs in progress. They run independently, so that heartbeats continue during a deletion that takes hours. */
   readonly #running = new Set<string>()
-  /** The jobs whose current failure has already been logged. */
+  /** The failing jobs whose errors have already been logged. */
   readonly #failing = new Set<string>()
   #timer: Timer | undefined
   #soon: Timer | undefined

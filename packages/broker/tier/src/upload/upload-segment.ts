@@ -18,11 +18,17 @@ export interface Upload {
   readonly signal: AbortSignal
 }
 
-/** The size of an upload's only buffer, apart from the footer. It is large because each chunk wakes three threads. */
+/**
+ * The size of the upload buffer. Apart from the footer, an upload needs no other buffer. The size is large because each
+ * chunk wakes up three threads.
+ */
 const CHUNK_BYTES = 4 * 1024 * 1024
 /** How many bytes are verified per event-loop iteration. */
 const SURVEY_BYTES = 1024 * 1024
-/** An upload is aborted if it consumes no chunk for this long. Otherwise disks would fill up unnoticed (aiven#820). */
+/**
+ * An upload is aborted if it does not consume a chunk for this long. Otherwise a stalled upload could let the disks
+ * fill up unnoticed (aiven#820).
+ */
 const STALL_MS = 120_000
 
 /** Uploads a closed segment as one object. The file is read twice, because the checksum must be sent first. */
@@ -78,7 +84,7 @@ async function surveySegment(
     }
   } catch (error) {
     if (error instanceof DamagedBatchError) {
-      // Read the batch through the log, so that the log detects the damage and an intact replica takes over.
+      // Read the batch through the log, so that the log detects the damage and leadership moves to an intact replica.
       const from = Offset(Math.max(error.offset, log.localStartOffset))
       await log.read(from, { maxBytes: SURVEY_BYTES, upTo: content.endOffset, minOneBatch: true, checkCrc: true })
     }
@@ -88,11 +94,11 @@ async function surveySegment(
 }
 
 interface Watch {
-  /** Excludes this wait from stall detection, and restarts the stall timer afterwards. */
+  /** Suspends stall detection during `wait`, and restarts the stall timer afterwards. */
   excuse(wait: Promise<void>): Promise<void>
 }
 
-/** Abandons `work` if it stalls or if `outer` is aborted. This happens even if `work` ignores its signal. */
+/** Stops waiting for `work` if it stalls or if `outer` is aborted, even if `work` ignores its signal. */
 async function watched(
   { scheduler }: TierPorts,
   outer: AbortSignal,

@@ -14,7 +14,7 @@ afterAll(() => rmSync(directory, { recursive: true }))
 const withoutKeys = { 'gregor.tier.access.key.id': undefined, 'gregor.tier.secret.access.key': undefined }
 const role = { AccessKeyId: 'ROLE', SecretAccessKey: 'hidden', Token: 'session', Expiration: '2999-01-01T00:00:00Z' }
 
-/** Sends two requests to the store, and returns the access key and token that they used. */
+/** Sends two requests to the object store, and returns the access key and token of each request. */
 async function signedWith(source: string, environment: Record<string, string>): Promise<unknown[]> {
   const store = await mockServer(answer(204))
   const bucket = bucketAt(store, { ...withoutKeys, 'gregor.tier.credentials': source }, environment)

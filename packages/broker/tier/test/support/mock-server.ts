@@ -58,7 +58,7 @@ export const settingsWith = (settings: Partial<S3Settings>): S3Settings => ({
   ...settings
 })
 
-/** Opens a bucket that makes three attempts without backoff and ignores the process environment. */
+/** Opens a bucket client that tries each request three times without backoff and ignores the environment variables. */
 export function bucketAt(
   { url }: Pick<MockServer, 'url'>,
   settings: Partial<S3Settings> = {},

@@ -22,7 +22,7 @@ export interface LeaderOptions {
   readonly cacheDisk?: FileSystem
 }
 
-/** Stores topic histories in a separate bucket, so that call counts and injected failures apply only to segments. */
+/** Stores topic histories in a separate bucket, so that they do not affect call counts or trigger injected failures. */
 function withNotesApart(bucket: Bucket): Bucket {
   const notes = new MemoryBucket()
   const of = (key: string): Bucket => (key.includes('/history-') ? notes : bucket)
@@ -145,7 +145,7 @@ export class TieredLeader {
     }
   }
 
-  /** Runs one round of tiering, then local retention. */
+  /** Runs one round of tiering, and then applies local retention. */
   async round(): Promise<void> {
     await this.pass(30_000)
     await this.log.applyRetention()
@@ -171,7 +171,10 @@ export class TieredLeader {
     return Buffer.concat(parts)
   }
 
-  /** Counts bucket calls. Excludes the read of the stored start offset that precedes a leader's first upload. */
+  /**
+   * Counts calls to the bucket. A leader reads the stored start offset before its first upload, and that read is not
+   * counted.
+   */
   count(kind: BucketCall['kind']): number {
     return this.calls.filter((call) => call.kind === kind && !(kind === 'get' && call.key.includes('/start-'))).length
   }

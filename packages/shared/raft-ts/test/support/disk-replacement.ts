@@ -8,9 +8,9 @@ interface Position {
 }
 
 /**
- * Models the permanent loss of a disk. Follows the README's procedure to bring the member back under its old id. The
- * member is removed and then added as a learner. It starts with nothing but the leader's term. It votes again once it
- * has applied the entry that added it.
+ * Models the permanent loss of a disk, and follows the README's procedure to bring the member back under its old id.
+ * The member is removed and then re-added as a learner. Its new disk contains only the leader's term. The member
+ * resumes voting once it has applied the entry that re-added it.
  */
 export class DiskReplacement {
   readonly member: SimNode
@@ -56,7 +56,7 @@ export class DiskReplacement {
     this.member.voting = false
   }
 
-  /** Enables voting once the member is ready, and returns whether it votes. */
+  /** Enables voting once the member is ready. Returns whether voting is enabled. */
   complete(): boolean {
     const { node } = this.member
     if (!this.started || node === undefined || node.status().appliedIndex < (this.added?.index ?? Infinity))

@@ -1,7 +1,7 @@
 import type { ConfState, Entry, RaftMessage, ReadState, Ready } from '../../src/index.ts'
 import type { SimNode, SimObserver, SimState } from './sim-node.ts'
 
-/** The situations that the schedules must reach for the test to be meaningful. */
+/** The situations that the schedules must cover for the test to be meaningful. */
 export const sights = [
   'a term without a majority',
   'an entry is overwritten',
@@ -225,7 +225,7 @@ export class Invariants implements SimObserver {
     this.states.set(index, hash)
   }
 
-  /** Records a read that starts now, and returns its context. */
+  /** Registers the start of a read, and returns the read's context. */
   beginRead(member: SimNode): number {
     this.contexts += 1
     this.reads.set(`${member.id}/${member.incarnation}/${this.contexts}`, this.committedMax)

@@ -67,7 +67,9 @@ export class SimCluster {
     this.act(member, (node) => node.propose([data]))
   }
 
-  /** Does nothing while a disk is being replaced, because the group could become too small to survive the loss. */
+  /**
+   * Does nothing while a disk is being replaced, because the group could become too small to survive losing that disk.
+   */
   changeMembership(member: SimNode, change: ConfChange): void {
     if (this.replacement !== undefined) return
     this.act(member, (node) => node.proposeConfChange(change))
@@ -89,7 +91,7 @@ export class SimCluster {
     this.act(member, () => member.apply(count))
   }
 
-  /** Delivers the message at `position` in the network. With `keep`, a copy stays in flight. */
+  /** Delivers the in-flight message at `position`. If `keep` is true, a copy of the message stays in flight. */
   deliver(position: number, { keep }: { readonly keep: boolean }): void {
     const message = this.network[position]
     if (message === undefined) return
@@ -165,7 +167,7 @@ export class SimCluster {
     throw new Error('the members do not come to rest')
   }
 
-  /** Checks rule L1. Runs without further faults until all members of the group have applied a new proposal. */
+  /** Checks rule L1. Runs the group without further faults until all members have applied a new proposal. */
   recover(electionTicks: number): void {
     while (this.network.length > 0) this.drop(0)
     this.stabilize()

@@ -16,8 +16,8 @@ function firstState(confState: ConfState): { readonly hardState: HardState; read
 }
 
 /**
- * The part of a member's state that survives a crash. It consists of complete Readies, in order. An unsynced commit
- * index may be lost.
+ * The part of a member's state that survives a crash. The state consists of complete Readies, in order. A commit index
+ * that was not synced may be lost.
  */
 export class SimDisk {
   hardState: HardState
@@ -68,7 +68,7 @@ export class SimDisk {
     Object.assign(this, { hardState, snapshot, entries: [], synced: hardState })
   }
 
-  /** Replaces a member's lost disk while the group is running. Only a term is stored on the new disk. */
+  /** Replaces a member's lost disk while the group is running. The new disk contains nothing but a term. */
   replaceBy({ term }: { readonly term: number }): void {
     const { snapshot, entries } = this
     this.lost = Object.assign(new SimDisk(this.confState), { snapshot, entries, lost: this.lost })

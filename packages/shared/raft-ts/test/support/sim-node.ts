@@ -11,7 +11,7 @@ import {
 } from '../../src/index.ts'
 import { SimDisk } from './sim-disk.ts'
 
-/** The state machine, which holds one number per applied index. */
+/** The state machine. It stores one number for each applied index. */
 export interface SimState {
   readonly index: number
   readonly hash: number
@@ -32,7 +32,7 @@ const startState: SimState = { index: 0, hash: 0x811c9dc5 }
 /** Receives a member's events as they happen, so that they can be checked. */
 export interface SimObserver {
   ready(member: SimNode, ready: Ready): void
-  /** Called just as messages are sent, so `member.disk` shows what is durable at that moment. */
+  /** Called when messages are sent. At that moment, `member.disk` shows exactly what is durable. */
   sent(member: SimNode, messages: readonly RaftMessage[]): void
   applied(member: SimNode, entry: Entry, state: SimState): void
   installed(member: SimNode, state: SimState): void
@@ -86,7 +86,7 @@ export class SimNode {
     this.node = new RaftNode({ ...this.options.config, id, log, voting, applied: this.state.index })
   }
 
-  /** Replaces the disk and state machine of a member that is down. Only a term is stored on the new disk. */
+  /** Replaces the disk and state machine of a member that is down. The new disk contains nothing but a term. */
   replaceDisk({ term }: { readonly term: number }): void {
     this.disk.replaceBy({ term })
     this.life += 1
@@ -153,8 +153,8 @@ export class SimNode {
   }
 
   /**
-   * Writes a snapshot of the state machine and drops the entries that it covers. Like a real driver, it does not wait
-   * for pending writes.
+   * Writes a snapshot of the state machine and drops the entries that the snapshot covers. As in a real driver, this
+   * does not wait for pending writes.
    */
   compact(keepEntries = 0): boolean {
     const { node, state, disk } = this

@@ -32,8 +32,8 @@ export class TlsAcceptor {
       ...(protocols !== undefined && { ALPNProtocols: protocols }),
       handshakeTimeout: HANDSHAKE_MS,
       requestCert: clientAuth !== 'none',
-      // If a certificate is required, the TLS layer sends an alert to any client that has none. A client with an
-      // invalid certificate is always rejected.
+      // If a certificate is required, the TLS layer sends an alert to any client that does not present one. A client
+      // with an invalid certificate is always rejected.
       rejectUnauthorized: clientAuth === 'required'
     })
     allowPartialChains(this.#server, tls.parameters)
@@ -110,7 +110,7 @@ export class TlsAcceptor {
   }
 
   #take(socket: TLSSocket): TlsOutcome | undefined {
-    // Node drops the address of a failed socket, so `_parent` is the only way to find its TCP connection.
+    // Node clears the address of a failed socket, so `_parent` is the only way to find the underlying TCP connection.
     const { _parent: below } = socket as unknown as { readonly _parent: Socket }
     const outcome = this.#outcomes.get(below)
     this.#outcomes.delete(below)

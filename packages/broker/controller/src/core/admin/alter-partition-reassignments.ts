@@ -31,7 +31,8 @@ type Moved = Result<readonly MetadataRecord[], Refusal>
 
 /**
  * AlterPartitionReassignments (45): starts or cancels reassignments (KIP-455). Each partition succeeds or fails
- * independently. Unless the balancer sent the request, `byHand` is true and the partitions are pinned for a while.
+ * independently. `byHand` is true if the request did not come from the balancer. In that case, the balancer leaves the
+ * partitions alone for a while.
  */
 export function alterPartitionReassignments(
   request: AlterPartitionReassignmentsRequest,
@@ -102,7 +103,7 @@ function reassign(state: ControllerState, { topic: name, partition: index, repli
   return move(state, partition, { original, target }, rules)
 }
 
-/** A broker that is down may keep an existing replica. A new replica on it would block the reassignment forever. */
+/** A broker that is down can keep its replica. Adding a replica to it would block the reassignment forever. */
 function targetProblem(
   { image }: ControllerState,
   target: readonly BrokerId[],
@@ -129,7 +130,7 @@ function move(state: ControllerState, partition: PartitionImage, reassignment: R
   if ('code' in raised) return err(raised)
   const [changed] = records.filter((record) => record.type === 'partition')
   if (changed === undefined || changed.leader !== NO_BROKER) return ok([...raised, ...records])
-  // A partition that was already leaderless may stay leaderless only while it waits for a complete replica.
+  // A leaderless partition may stay leaderless only if it is still waiting for a replica with the complete log.
   const awaited = changed.isr.length + changed.elr.length + changed.lastKnownElr.length
   if (awaited > 0 && !canLead(state, partition.leader)) return ok([...raised, ...records])
   const name = `${partition.topic}-${partition.partition}`

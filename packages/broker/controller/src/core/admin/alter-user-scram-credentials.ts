@@ -40,7 +40,7 @@ export function alterUserScramCredentials(
   return { records, response: { results } }
 }
 
-/** Creates the cluster secret along with the first user. Brokers use the secret to respond to unknown users. */
+/** Creates the cluster secret along with the first user. Brokers use the secret in their responses to unknown users. */
 export function scramSecretRecords(
   { image }: Pick<ControllerState, 'image'>,
   { random }: Pick<OperationContext, 'random'>
@@ -48,7 +48,7 @@ export function scramSecretRecords(
   return scramSecret(image) === undefined ? [scramSecretRecord(random.bytes(32))] : []
 }
 
-/** Removing a user's last credential also removes their delegation tokens. Otherwise they could still log in. */
+/** Removing a user's last credential also removes the user's delegation tokens, so that the user cannot log in. */
 function orphanedTokenRecords({ image }: ControllerState, user: string, changes: readonly Change[]): MetadataRecord[] {
   const isRemoved =
     changes.every((change) => !('saltedPassword' in change)) && changes.length === scramMechanismsOf(image, user).length

@@ -7,7 +7,7 @@ import { refusal, type Refusal, reject } from '../outcome.ts'
 /** Kafka's AlterConfigOp codes. */
 const Operation = { set: 0, delete: 1, append: 2, subtract: 3 } as const
 
-/** Returns the new explicit value, or undefined for a delete. An append extends `inForce`, the effective value. */
+/** Returns the new explicit value, or undefined if it is deleted. An append adds to the effective value, `inForce`. */
 export function changeOf(
   { name, configOperation, value }: AlterableConfig,
   key: ConfigKey | undefined,

@@ -37,7 +37,7 @@ export interface ResourceKind {
   /** Returns the reason why the resource cannot have configs, or undefined if it can. */
   problem(state: ControllerState, name: string): Refusal | undefined
   check(state: ControllerState, configs: Configs): ConfigCheck
-  /** Returns either a rejection or the additional records that these validated configs require. */
+  /** Returns the additional records that these validated configs require, or the reason for rejecting the configs. */
   readonly consequences?: (state: ControllerState, name: string, configs: Configs) => Consequences
   /** Returns the effective value, given the explicit configs. */
   resolve(state: ControllerState, key: ConfigKey, configs: Configs): ConfigEntry | undefined
@@ -154,7 +154,7 @@ export function configChange(
   return ok({ records, warning: effectWarning(withoutEffect.filter(({ name }) => changed.has(name))) })
 }
 
-/** Elections require the value to be the same on all brokers (KIP-966). */
+/** Leader elections require `min.insync.replicas` to be the same on all brokers (KIP-966). */
 function ownMinIsr(): Refusal {
   const message =
     'min.insync.replicas must be the same on all brokers: set it as the cluster-wide default (with an empty broker name) or for a topic'

@@ -34,9 +34,9 @@ import { newPartition } from './new-partition.ts'
 import { assignReplicas, manualReplicas, type Replicas } from './replica-assignment.ts'
 
 /**
- * CreateTopics (19): creates each topic atomically and independently. A retry after a controller change has the same
- * `requestId` (undefined if the forwarding broker sends none). If the topic id shows that an earlier attempt created a
- * topic, the response reports it as created by this request.
+ * CreateTopics (19): creates each topic atomically and independently. If the request is retried after a controller
+ * change, it has the same `requestId` (undefined if the forwarding broker does not send one). If a topic's id shows
+ * that an earlier attempt created the topic, the response reports success for it.
  */
 export function createTopics(request: CreateTopicsRequest, requestId?: string): Operation<CreateTopicsResponseInput> {
   const twice = repeated(request.topics.map((topic) => topic.name))
@@ -229,7 +229,7 @@ function success(
 
 type ConfigsInForce = (overrides: ReadonlyMap<string, string>) => readonly CreatableTopicConfigsInput[]
 
-/** Resolves the configs for a set of overrides. Topics with equal overrides share one array, so it is encoded once. */
+/** Resolves the configs for a set of overrides. Equal overrides share one array, which is encoded only once. */
 function effectiveConfigs(state: ControllerState): ConfigsInForce {
   const sources = defaultSources(state.image, state.config)
   return oncePerOverrides((overrides) =>

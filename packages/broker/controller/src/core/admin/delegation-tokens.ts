@@ -54,7 +54,7 @@ export function createDelegationToken(
     const lifetimeMsMax = values['delegation.token.max.lifetime.ms']
     const maxMs = nowMs + (maxLifetimeMs > 0 ? Math.min(maxLifetimeMs, lifetimeMsMax) : lifetimeMsMax)
     const token: DelegationToken = {
-      // If the request is retried, it creates the same token.
+      // Use the request id, so that a retry creates the same token.
       id: requestId ?? randomUuid(random),
       owner,
       requester,

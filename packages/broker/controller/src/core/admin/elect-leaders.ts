@@ -26,7 +26,7 @@ interface Wanted {
   readonly results: PartitionResultInput[]
 }
 
-/** ElectLeaders (43): moves leadership to preferred replicas, or elects any leader for partitions that have none. */
+/** ElectLeaders (43): moves leadership to preferred replicas, or elects any replica for leaderless partitions. */
 export function electLeaders(request: ElectLeadersRequest): Operation<ElectLeadersResponseInput> {
   const { electionType, topicPartitions } = request
   if (electionType !== ElectionType.preferred && electionType !== ElectionType.unclean) {

@@ -39,7 +39,7 @@ export function unregisterBroker(
   const forget: MetadataRecord = { type: 'unregisterBroker', brokerId: broker.id, brokerEpoch: broker.epoch }
   const records = [...openVacancy(state.image, broker.id), forget]
   return {
-    // A new broker that reuses this id must not inherit the drain.
+    // Stop the drain, so that it does not apply to a new broker that reuses this id.
     records: isDraining(state.image, broker.id) ? [stopDraining(broker.id), ...records] : records,
     response: { errorCode: ErrorCode.NONE, errorMessage: null }
   }

@@ -48,8 +48,8 @@ const isUnknown = ({ feature, maxVersionLevel }: FeatureUpdateKey): boolean =>
   maxVersionLevel > 0 && features.every(({ name }) => name !== feature)
 
 /**
- * `kafka-features upgrade --release-version` requests all features of a release. The advice lists the features that
- * this cluster lacks. It also explains how to upgrade the supported features.
+ * `kafka-features upgrade --release-version` requests all features of a release. The returned advice lists the features
+ * that this cluster does not support, and explains how to upgrade the others.
  */
 function adviceOn(state: ControllerState, updates: readonly FeatureUpdateKey[]): string {
   const unknown = updates.filter(isUnknown).map(({ feature }) => feature)

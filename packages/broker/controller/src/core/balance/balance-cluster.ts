@@ -35,7 +35,7 @@ export function balanceCluster(state: ControllerState, knowledge: BalanceKnowled
   return { brokers, partitions: { [Symbol.iterator]: () => partitionsOf(state, knowledge) } }
 }
 
-/** Returns how much each broker's disk usage will grow or shrink because of the moves in progress. */
+/** Returns the expected change in each broker's disk usage from the moves in progress. */
 function bytesToCome({ image }: ControllerState, { loads }: BalanceKnowledge): ReadonlyMap<BrokerId, number> {
   const coming = new Map<BrokerId, number>()
   for (const [topicId, moving] of image.reassignments) {

@@ -16,8 +16,8 @@ export type Altering = Operation<Required<Pick<AlterConfigsResponseInput, 'respo
 const STEPS_PER_SLICE = 5
 
 /**
- * Before a drain starts, checks that all affected replicas can be placed elsewhere, so that the drain does not get
- * stuck halfway. With thousands of partitions, the check takes several event-loop iterations.
+ * Checks up front that all replicas of a drained broker can be placed elsewhere, so that the drain does not get stuck
+ * halfway. With thousands of partitions, the check takes several event-loop iterations.
  */
 export function checkingDrains(request: AlterConfigsRequest, alter: (refused: DrainRefusals) => Altering): Altering {
   const brokers = request.resources.filter(

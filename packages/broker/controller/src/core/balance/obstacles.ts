@@ -7,12 +7,12 @@ import type { ControllerState } from '../state.ts'
 import { minIsrOf, topicRules } from '../topic-rules.ts'
 import { type ControllerTimes, silentMs } from './balance-cluster.ts'
 
-/** How long balancing pauses after a broker starts, because its caches are cold and its replicas are catching up. */
+/** How long to pause balancing after a broker starts, while its caches are cold and its replicas are catching up. */
 const QUIET_MS = 60_000
 
 const PARTITIONS_PER_SLICE = 256
 
-/** The topic in which Cruise Control collects metrics. If it exists, Cruise Control is balancing the cluster. */
+/** Cruise Control collects metrics in this topic. If the topic exists, Cruise Control is balancing the cluster. */
 const cruiseControlTopic = '__CruiseControlMetrics'
 
 /** Returns a human-readable reason if the balancer cannot start any moves now. */
@@ -44,7 +44,7 @@ function* underMinIsr({ image, config }: ControllerState): InSlices<string | und
   return undefined
 }
 
-/** Returns the reason why all moves are blocked if any node runs a version that is too old to complete a move. */
+/** Returns an explanation if moves are blocked because a node's version is too old to complete them. */
 export function movesBlocker(state: ControllerState): string | undefined {
   const raised = raiseFeature(state, gregorVersion, MOVES_LEVEL)
   return 'code' in raised ? raised.message : undefined

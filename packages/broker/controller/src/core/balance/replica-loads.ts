@@ -28,14 +28,14 @@ interface PartitionLoad {
 }
 
 /**
- * Tracks partition sizes and write rates, based on periodic reports from brokers. If a log has shrunk, old segments
- * were deleted, so that report does not affect the write rate.
+ * Tracks partition sizes and write rates, based on periodic reports from brokers. A report that shows a smaller log
+ * does not affect the write rate, because old segments must have been deleted.
  */
 export class ReplicaLoads {
   readonly #topics = new Map<string, PartitionLoad[]>()
   readonly #volumes = new Map<BrokerId, Volumes>()
 
-  /** `counts` selects the replicas to measure. Only leaders are measured. */
+  /** Only leaders are measured. The `counts` callback decides whether a replica is included. */
   note(
     broker: BrokerId,
     report: { readonly dirs: readonly ReportedDir[]; readonly nowMs: number },

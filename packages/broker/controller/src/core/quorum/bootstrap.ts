@@ -1,7 +1,7 @@
 import type { BrokerId } from '@gregor/base'
 import type { QuorumMember } from '@gregor/metadata'
 
-/** The position at which a copy of Apache Kafka's metadata log ends. */
+/** The end position of a copy of Apache Kafka's metadata log. */
 export interface KafkaPosition {
   readonly epoch: number
   readonly endOffset: number
@@ -22,11 +22,11 @@ export interface QuorumState {
   readonly firstVoters: readonly QuorumMember[]
   /** The members in the node's applied metadata, if any. Here, `voter` means that a member is currently a voter. */
   readonly members: readonly QuorumMember[]
-  /** The voters that the node would bootstrap with. Empty if they are unknown or the node runs an older version. */
+  /** The voters that the node would bootstrap a quorum with. Empty if unknown or if the node's version is older. */
   readonly founders: readonly BrokerId[]
   /** The end position of the node's copy of Kafka's metadata. Set if the node was migrated from a Kafka controller. */
   readonly kafkaPosition?: KafkaPosition | undefined
-  /** The last entry that the node has applied. Undefined if its version does not report it. */
+  /** The last entry that the node has applied. Undefined if the node runs a version that does not report this. */
   readonly applied?: LogPosition | undefined
   /** The index of the last quorum recovery that the node has applied, if any. */
   readonly recoveryIndex?: number
@@ -41,8 +41,8 @@ export interface BootstrappingNode {
   /** All nodes in `controller.quorum.voters`, or the nodes that listen at `controller.quorum.bootstrap.servers`. */
   readonly voters: readonly BrokerId[]
   /**
-   * Bootstrap servers may be any subset of the controllers and may differ between nodes. When they are used, the quorum
-   * starts only if all nodes agree on the voters.
+   * The bootstrap servers can be any subset of the controllers and can differ between nodes. If bootstrap servers are
+   * used, the quorum starts only when all nodes agree on the voters.
    */
   readonly mustAgree: boolean
   /** True if the node once had a metadata log. A quorum already exists, so the node must never bootstrap one. */
@@ -50,22 +50,22 @@ export interface BootstrappingNode {
 }
 
 export type BootstrapDecision =
-  /** Not enough is known yet, because the `missing` nodes did not respond or have no information. */
+  /** No decision is possible yet, because the `missing` nodes did not respond or have no information. */
   | { readonly type: 'wait'; readonly missing: readonly BrokerId[] }
-  /** No node has data. Query them again, and bootstrap if they are still empty and have the same directories. */
+  /** No node has data. Query the nodes again, and bootstrap if they are still empty and have the same directories. */
   | { readonly type: 'confirm'; readonly directoryIds: ReadonlyMap<BrokerId, string> }
   | { readonly type: 'first'; readonly directoryIds: ReadonlyMap<BrokerId, string> }
   /** This node is one of the initial voters, and the others have started without it. */
   | { readonly type: 'late'; readonly firstVoters: readonly QuorumMember[] }
-  /** This node is new to the quorum, or its directory is new. The old directory's votes and acks are void (B6). */
+  /** This node or its directory is new to the quorum. Votes and acks from the old directory no longer count (B6). */
   | { readonly type: 'join' }
 
 /**
- * Decides how a directory without a metadata log joins the quorum. It must not simply start voting, because the node
- * may have voted and acknowledged entries with a directory that is now lost. The quorum therefore starts only after all
- * of its voters have reported twice that they are empty. This proves that, at some moment between the two rounds, none
- * of these directories had voted or acknowledged anything. One round is not enough. After node A responds, it may start
- * a quorum with node B, and B may then respond from a new directory.
+ * Decides how a node without a metadata log joins the quorum. The node must not simply start voting, because it may
+ * have voted and acknowledged entries from a directory that is now lost. For this reason, the quorum starts only after
+ * all voters have reported twice that they are empty. This proves that, at some moment between the two rounds, none of
+ * these directories had voted or acknowledged anything. One round is not enough, because node A could respond and then
+ * start a quorum with node B, and B could then respond from a new directory.
  */
 export function decideBootstrap(
   self: BootstrappingNode,

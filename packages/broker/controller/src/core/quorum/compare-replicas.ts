@@ -5,13 +5,13 @@ import type { ReportedLogEnds } from '../broker-sessions.ts'
 import { changePartition } from '../partition-change.ts'
 import type { ControllerState } from '../state.ts'
 
-/** How long to wait for a broker after the first report arrives, by the broker's state during the recovery. */
+/** How long to wait for a broker after the first report arrives, depending on its state during the recovery. */
 const waitMs = { surviving: 120_000, unknown: 10_000, empty: 0, checked: 0 }
 
 /**
- * The recovered metadata may be older than the partition logs, so its ISRs do not show which log is complete. As in the
- * unclean recovery of KIP-966, the brokers report their log end offsets. Only the longest logs of the latest leader
- * epoch stay eligible to lead. Returns no records until all reports have arrived.
+ * The recovered metadata may be older than the partition logs, so its ISRs do not show which log is complete. Instead,
+ * the brokers report their log end offsets, as in KIP-966's unclean recovery. Only the replicas with the latest leader
+ * epoch and the longest log remain eligible for leadership. Returns no records until all reports have arrived.
  */
 export function compareReplicas({ image, sessions }: ControllerState, nowMs: number): MetadataRecord[] {
   const reports = new Map<BrokerId, ReportedLogEnds>()
@@ -37,7 +37,7 @@ export function compareReplicas({ image, sessions }: ControllerState, nowMs: num
   return [...records, replicasComparedRecord()]
 }
 
-/** Returns undefined if no electable replica has reported. The other replicas may lack acknowledged records. */
+/** Returns undefined if no electable replica has reported its log, because the others may lack acknowledged records. */
 function longestLogs(
   { replicas, isr, elr, lastKnownElr }: PartitionImage,
   endOf: (broker: BrokerId) => LogEnd | undefined

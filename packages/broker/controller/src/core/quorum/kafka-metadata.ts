@@ -10,8 +10,9 @@ export type KafkaMetadataChoice =
 
 /**
  * Chooses the copy of Kafka's metadata that all initial voters start from. Kafka's nodes stop one at a time, so the
- * copies end at different offsets. The copy that would win a Kafka Raft election has every committed record. If it has
- * additional records, Kafka would have committed those too. Each voter queries all others and makes the same choice.
+ * copies end at different offsets. The copy that would win a Kafka Raft election contains every committed record. Kafka
+ * would also have committed any additional records in that copy. Each voter queries all the other voters and makes the
+ * same choice.
  */
 export function chooseKafkaMetadata(
   self: Pick<QuorumState, 'nodeId' | 'kafkaPosition'>,
@@ -19,7 +20,7 @@ export function chooseKafkaMetadata(
   responses: ReadonlyMap<BrokerId, QuorumState>
 ): KafkaMetadataChoice {
   const others = [...responses.values()]
-  // The first commit records the members. After that, no node with an empty log can be elected.
+  // The first committed entry lists the members. From then on, a node with an empty log cannot be elected.
   if (others.some(({ members }) => members.length > 0)) return { type: 'none' }
   const copies = firstVoters.map(({ nodeId, directoryId }) => {
     const response = responses.get(nodeId)

@@ -2,7 +2,7 @@ import type { BrokerId } from '@gregor/base'
 import type { MetadataImage } from '@gregor/metadata'
 import type { QuorumState } from './bootstrap.ts'
 
-/** The advice to give if most voters have lost their metadata logs. Callers append it to the end of a sentence. */
+/** The advice for the case where most voters have lost their metadata logs. Callers append it to a sentence. */
 export const recoveryAdvice =
   'run `gregor recover-quorum FILE --dry-run` with the server.properties of a controller that still has its metadata log'
 
@@ -19,7 +19,7 @@ export function predatesRecovery(term: number, appliedTerm: number): boolean {
 
 export const isMajority = (count: number, voters: number): boolean => 2 * count > voters
 
-/** Whether a node has a metadata log with any content. */
+/** Whether a node has a non-empty metadata log. */
 const hasLog = ({ members, firstVoters }: QuorumState): boolean => members.length + firstVoters.length > 0
 
 type Image = Pick<MetadataImage, 'quorumMembers' | 'appliedIndex'>
@@ -30,7 +30,7 @@ export function hasLostLog(image: Image, state: QuorumState): boolean {
   return !hasLog(state) || (state.applied !== undefined && state.applied.index < image.appliedIndex)
 }
 
-/** Explains why no leader could be elected even if all voters were running, provided that the responses show why. */
+/** Explains why no leader could be elected even if all voters were running, if the responses reveal the reason. */
 export function whyQuorumIsLost(
   image: Image,
   voters: readonly BrokerId[],

@@ -9,7 +9,7 @@ export interface QuorumView {
   readonly leaderId: BrokerId
   readonly conf: ConfState
   readonly members: ReadonlyMap<BrokerId, QuorumMember>
-  /** Removed voters that no node has replaced yet. */
+  /** The voters that have been removed but not yet replaced. */
   readonly vacancies?: readonly BrokerId[]
 }
 
@@ -37,12 +37,12 @@ export interface JoiningNode {
 /**
  * Returns the next step in adding a node and its directory to the quorum (B6). The order matters:
  *
- * 1. Any voter with the same id but another directory is removed, so that the acknowledgements from that directory
+ * 1. Any voter with the same id but a different directory is removed, so that acknowledgements from that directory
  *   no longer count towards a majority.
  * 2. The node becomes a learner. It receives the log but does not count towards a majority.
  * 3. The directory is recorded. A node that has this record knows that step 1 is committed.
- * 4. Once the node has applied the record, it has everything that its earlier directory may have acknowledged before
- *   step 1. If it was a voter, it may become one again.
+ * 4. Once the node has applied the record, it has every entry that it may have acknowledged from its old directory
+ *   before step 1. If the node was a voter, it can become a voter again.
  */
 export function nextJoinStep(view: QuorumView, joiner: JoiningNode): MembershipStep {
   const { leaderId, conf, members, vacancies = [] } = view
@@ -69,8 +69,8 @@ export interface VoterKey {
 }
 
 /**
- * Returns the next step in recording a member as a voter, or 'done' if it is already recorded. The member starts voting
- * after it has caught up and requested promotion. A node that is not a member yet has to join first.
+ * Returns the next step for marking a member as a voter, or 'done' if it is already marked. The member starts voting
+ * after it has caught up and requested promotion. A node that is not yet a member must join first.
  */
 export function nextAddVoterStep(view: QuorumView, key: VoterKey): MembershipStep {
   const { conf, members } = view
@@ -89,8 +89,9 @@ export function nextAddVoterStep(view: QuorumView, key: VoterKey): MembershipSte
 }
 
 /**
- * Returns the next step in removing a voter. A live node continues as a learner, because its broker needs the metadata.
- * The vote is removed before the record is changed, so the node gets its vote back if the removal is interrupted.
+ * Returns the next step in removing a voter. A live node remains a learner, because its broker needs the metadata. The
+ * node is removed from the Raft voters before its member record is changed, so it becomes a voter again if the removal
+ * is interrupted.
  */
 export function nextRemoveVoterStep(
   { conf, members }: QuorumView,
@@ -109,8 +110,8 @@ export function nextRemoveVoterStep(
 }
 
 /**
- * Rejects a removal up front if there is no such voter or if too many other voters are dead. In the latter case, the
- * remaining voters could not commit anything, not even the addition of a new voter.
+ * Rejects a removal up front if the voter does not exist or if too many other voters are dead. With too many dead
+ * voters, the quorum could not commit anything after the removal, not even the addition of a new voter.
  */
 export function removalProblem(
   { conf, members }: QuorumView,
@@ -118,7 +119,7 @@ export function removalProblem(
   lives: (nodeId: BrokerId) => boolean
 ): Refusal | undefined {
   const { directoryId: known, voter = false } = members.get(nodeId) ?? {}
-  // An interrupted removal may be requested again.
+  // The client may retry a removal that was interrupted.
   if (known !== directoryId || !(isVoter(conf, nodeId) || voter)) {
     const present = isVoter(conf, nodeId) ? `; the voter has directory ${known}` : ''
     return refusal(ErrorCode.VOTER_NOT_FOUND, `Node ${nodeId} with directory ${directoryId} is not a voter${present}`)
@@ -138,7 +139,7 @@ function recorded(member: QuorumMember): MembershipStep {
   return { type: 'record', record: { type: 'quorumMember', member } }
 }
 
-/** A new voter replaces a removed voter if there is one. It prefers a removed voter that had the same id. */
+/** A new voter replaces a removed voter if there is one. A removed voter with the same id is replaced first. */
 function recordedAsVoter({ vacancies = [] }: QuorumView, member: QuorumMember): MembershipStep {
   const filled = vacancies.includes(member.nodeId) ? member.nodeId : vacancies[0]
   const record: MetadataRecord = { type: 'quorumMember', member: { ...member, voter: true } }

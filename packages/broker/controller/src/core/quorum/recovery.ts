@@ -22,8 +22,8 @@ export interface MetadataCopy extends LogPosition {
 }
 
 /**
- * The lost voters may have assigned numbers that appear in no surviving copy, so the recovered metadata skips far
- * ahead. Epochs have 31 bits, which is enough for 2,000 recoveries.
+ * The lost voters may have assigned numbers that are not in any surviving copy, so a recovery skips far ahead. Epochs
+ * have 31 bits, which is enough for 2,000 recoveries.
  */
 const skipped = {
   epochs: 1_000_000,
@@ -31,7 +31,7 @@ const skipped = {
   entries: 1_000_000_000,
   producerIds: 1_000_000_000
 }
-/** A recovery uses the seconds since 2020 as its term, so that the term fits into DescribeQuorum's 31 bits. */
+/** A recovery sets the term to the number of seconds since 2020, which fits in DescribeQuorum's 31-bit field. */
 const termZeroMs = Date.UTC(2020, 0)
 
 /** Replays an entire log, even beyond its commit index, since the lost voters may have committed more entries. */
@@ -52,13 +52,13 @@ export function isNewer(one: LogPosition, other: LogPosition): boolean {
   return one.term === other.term ? one.index > other.index : one.term > other.term
 }
 
-/** A partition for which no surviving broker is known to hold all acknowledged records. */
+/** A partition whose acknowledged records are not known to be complete on any surviving broker. */
 export interface PartitionAtRisk {
   readonly topic: string
   readonly partition: number
   /**
-   * The brokers that have all records but did not respond. The partition stays offline until one of them returns. A
-   * broker that returns with an empty disk also ends the wait.
+   * The brokers that have all records but did not respond. The partition stays offline until one of them comes back.
+   * The wait also ends if a broker comes back with an empty disk.
    */
   readonly waitsFor: readonly BrokerId[]
   /** The surviving brokers whose replicas were out of sync. Empty if no surviving broker has a replica. */
@@ -88,13 +88,13 @@ export function partitionsAtRisk(image: MetadataStore, { surviving, empty }: Dis
 }
 
 /**
- * Returns the snapshot from which `self` continues as the only voter. The snapshot's term and index are higher than
- * those of every earlier log. Raft itself therefore replaces the logs of the other members, even if they are down now.
- * Those members stop voting as soon as they learn the term. The term and the index are also at least the current time.
- * If two recoveries start from different copies, the later one therefore wins.
+ * Returns a snapshot in which `self` is the only voter. The snapshot has a higher term and index than any earlier log,
+ * so Raft replaces the logs of the other members, including members that are currently down. Those members stop voting
+ * as soon as they learn the term. The current time sets a lower bound for the term and the index. This ensures that the
+ * later recovery wins if two recoveries start from different copies.
  *
- * The other members become learners. The records of former voters still mark them as voters, so they vote again once
- * they have caught up.
+ * The other members become learners. Former voters are still marked as voters in their records, so they become voters
+ * again once they have caught up.
  */
 export function recoveredSnapshot(
   copy: MetadataCopy,
@@ -121,7 +121,7 @@ export function recoveredSnapshot(
   }
   const rules = topicRules(image, config)
   for (const { name, partitions } of image.topics.values()) {
-    // If unclean elections are allowed, any replica may lead, so no last resort is needed.
+    // If unclean elections are allowed, any replica can become leader, so no last-resort candidates are needed.
     const lastResort = rules(name).unclean ? new Set<BrokerId>() : disks.surviving
     for (const partition of partitions) records.push(partitionRecord(withoutLeader(partition, lastResort)))
   }
@@ -132,8 +132,9 @@ export function recoveredSnapshot(
 }
 
 /**
- * Returns the partition's state once all brokers are fenced. Its leader is elected after `compareReplicas`. An
- * out-of-sync replica in `lastResort` may lead only after all eligible replicas have registered with empty disks.
+ * Returns the state of a partition after all brokers have been fenced. The leader is elected after `compareReplicas`
+ * has run. An out-of-sync replica in `lastResort` can become leader only after all eligible replicas have registered
+ * with empty disks.
  */
 function withoutLeader(partition: PartitionImage, lastResort: ReadonlySet<BrokerId>): PartitionImage {
   const { replicas, leaderEpoch, partitionEpoch } = partition

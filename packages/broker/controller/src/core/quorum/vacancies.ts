@@ -25,14 +25,14 @@ export function vacancies(image: Image): BrokerId[] {
   return ids.filter((id) => !isVoter(image, id))
 }
 
-/** Records that an unregistered voter needs a replacement. If the voter count is even, it was already replaced. */
+/** Notes that an unregistered voter needs a replacement. An even voter count means that it was already replaced. */
 export function openVacancy(image: Image, nodeId: BrokerId): ConfigRecord[] {
   if (!isVoter(image, nodeId)) return []
   const voters = [...image.quorumMembers.values()].filter(({ voter }) => voter)
   return (voters.length + vacancies(image).length) % 2 === 1 ? [record(nodeId, 'vacant')] : []
 }
 
-/** Cancels the voter's replacement if its broker registers again before the vote is removed. */
+/** Cancels the replacement of a voter whose broker registers again before the voter has been removed. */
 export function cancelVacancy(image: Image, nodeId: BrokerId): ConfigRecord[] {
   return leavesVacancy(image, nodeId) && isVoter(image, nodeId) ? [filledVacancy(nodeId)] : []
 }

@@ -28,7 +28,7 @@ import { type Consequences, TIER_LEVEL, tierOfTopic, unawarePartition } from './
 
 const invalid = (message: string): Consequences => reject(ErrorCode.INVALID_REQUEST, message)
 
-/** Returns the records to write before a topic is removed, so that its objects are not orphaned in the bucket. */
+/** Returns the records that must precede a topic's removal, so that its objects are not orphaned in the bucket. */
 export function beforeRemoval({ image, config }: ControllerState, topic: TopicImage, wallMs: number): MetadataRecord[] {
   const forgotten = originOf(image, topic.id) === undefined ? [] : [originRecord(topic.id, undefined)]
   if (!isTieredTopic(image, topic.name)) return forgotten
@@ -38,13 +38,13 @@ export function beforeRemoval({ image, config }: ControllerState, topic: TopicIm
   return [...forgotten, leftoverRecord(topic.id, { state: 'kept', deletedMs: wallMs, epoch, manifest, inherited })]
 }
 
-/** Returns the first records of an active controller's term if the cluster has a bucket. See `TopicHistory`. */
+/** Returns the records that start an active controller's term, if the cluster has a bucket. See `TopicHistory`. */
 export function beginTerm({ image, config }: ControllerState, { random, index }: OperationContext): MetadataRecord[] {
   if (!config.values['remote.log.storage.system.enable'] && currentTermOf(image) === undefined) return []
   return termRecords(image, Buffer.from(random.bytes(8)).toString('hex'), index)
 }
 
-/** Keeps a topic's objects from being deleted and restored at the same time. The response is undefined on success. */
+/** Ensures that a topic's objects are never deleted and restored concurrently. Responds with undefined on success. */
 export function changeTier(change: TierChange): Operation<Refusal | undefined> {
   return (state, context) => {
     const decided = decide(state, change, context)

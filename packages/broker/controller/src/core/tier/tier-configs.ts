@@ -27,8 +27,8 @@ type Configs = ReadonlyMap<string, string>
 export type Consequences = Result<readonly MetadataRecord[], Refusal>
 
 /**
- * The `gregor.version` level for tiered storage. An older broker would delete local segments before they are uploaded.
- * It would also be unaware of uploaded segments.
+ * The `gregor.version` level that tiered storage requires. An older broker would delete local segments before they are
+ * uploaded, and would not know about the uploaded segments.
  */
 export const TIER_LEVEL = 3
 
@@ -63,11 +63,11 @@ export function tierOfTopic(state: ControllerState, name: string, configs: Confi
   }
   const raised = raiseFeature(state, gregorVersion, TIER_LEVEL)
   if ('code' in raised) return err(raised)
-  // From now on, any late upload belongs to the topic again.
+  // From now on, objects that are uploaded late belong to the topic again.
   return ok(leftover ? [...raised, leftoverRecord(topicId, undefined)] : raised)
 }
 
-/** Finds a partition whose replicas might all still believe that tiering is enabled and try to read objects. */
+/** Finds a partition in which every replica might still treat tiering as enabled and try to read from the bucket. */
 export function unawarePartition({ image }: ControllerState, topicId: TopicId): number | undefined {
   return image.topics.get(topicId)?.partitions.find(({ leader }) => leader === NO_BROKER)?.partition
 }
@@ -86,14 +86,14 @@ function enablingProblem(state: ControllerState, name: string, configs: Configs)
     .find((problem) => problem !== undefined)
 }
 
-/** Brokers that are down are ignored, because they cannot start again unless they have a bucket. */
+/** Brokers that are down are ignored, because they will not be able to start without a bucket. */
 function nodeWithoutBucket({ image, memberFeatures }: ControllerState): BrokerId | undefined {
   const broker = [...image.brokers.values()].find(({ fenced, features }) => !fenced && lacksBucket(features))
   const controllers = [...image.quorumMembers.keys()].filter((id) => !image.brokers.has(id))
   return broker?.id ?? controllers.find((id) => lacksBucket(memberFeatures.get(id)))
 }
 
-/** Checks new defaults that tiered topics may inherit. If `broker` is empty, the defaults apply to all brokers. */
+/** Validates new default configs that tiered topics may inherit. An empty `broker` means cluster-wide defaults. */
 export function tierOfDefaults(state: ControllerState, broker: string, configs: Configs): Consequences {
   const { image, config } = state
   const tiered = tieredNames(state)
