@@ -80,9 +80,10 @@ interface GroupCoordinatorOptions extends TopicLayout, RuntimePorts {
 
 /**
  * Coordinates classic groups, consumer groups (KIP-848) and share groups (KIP-932), and stores their committed offsets.
- * This broker coordinates a group if it leads the group's partition of __consumer_offsets. No method rejects: each
- * resolves with a complete response, which may carry an error (NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS,
- * COORDINATOR_NOT_AVAILABLE). Callers check authorization and translate topic ids into names.
+ * This broker coordinates a group if it leads the group's partition of __consumer_offsets. The methods never return a
+ * rejected promise. Each resolves with a complete response, which may contain an error (NOT_COORDINATOR,
+ * COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE). Callers are responsible for checking authorization and
+ * translating topic ids into names.
  */
 export class GroupCoordinator {
   readonly shareGroups: ShareGroupRequests
@@ -185,7 +186,7 @@ export class GroupCoordinator {
     })
   }
 
-  /** LeaveGroup (key 13), v0-5. Before v3, the request names one member, and its error is top-level. */
+  /** LeaveGroup (key 13), v0-5. Before v3, a request has one member, whose error is returned at the top level. */
   async leave(request: LeaveGroupRequest, version: number): Promise<LeaveGroupResponse> {
     const batched = version >= 3
     const { groupId, memberId } = request
@@ -244,8 +245,8 @@ export class GroupCoordinator {
 
   /**
    * TxnOffsetCommit (key 28), v0-6. Completes once the offsets are stored, but they take effect only when the
-   * transaction commits. `guard` is the value that the log of the group's partition returned during verification. It is
-   * undefined if the transaction was already open in that partition.
+   * transaction commits. `guard` is the value that the partition's log returned during verification. It is undefined if
+   * the transaction was already open in the group's partition.
    */
   commitTransactionalOffsets(
     request: TxnOffsetCommitRequest,
@@ -266,7 +267,7 @@ export class GroupCoordinator {
     })
   }
 
-  /** OffsetFetch (key 9), v1-10. Requests have one group before v8, and any number from v8 on. */
+  /** OffsetFetch (key 9), v1-10. Before v8, a request has one group. Later versions allow any number of groups. */
   async fetchOffsets(request: OffsetFetchRequest, version: number): Promise<OffsetFetchResponse> {
     const batched = version >= 8
     const groups = batched ? request.groups : [fromSingleGroup(request)]
@@ -344,7 +345,7 @@ export class GroupCoordinator {
     })
   }
 
-  /** Runs share group tasks and reports the results to the core. Logs and counts all other events. */
+  /** Runs share group tasks and reports the results to the core. All other events are logged and counted. */
   private createObserver(): RuntimeObserver<GroupOutput> {
     const { logger, metrics, shareStates } = this.options
     const observer = createGroupObserver(logger, metrics)
@@ -357,7 +358,7 @@ export class GroupCoordinator {
     return { ...observer, event }
   }
 
-  /** Offsets are unstable while an open transaction in the group's pre-migration partition may still change them. */
+  /** Offsets are unstable if an open transaction can still change them in the partition that Kafka used. */
   private checkOffsetFetch(groupId: string, requireStable: boolean): ErrorCode {
     const isAwaited = requireStable && this.relocation.awaits(this.partitionOf(groupId) ?? -1, groupId)
     return isAwaited ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS : checkOffsetsGroupId(groupId)

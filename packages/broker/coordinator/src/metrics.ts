@@ -1,6 +1,6 @@
 import { defineMetrics } from '@gregor/base'
 
-/** Metrics that also exist in Kafka are named according to the usual JMX exporter rules. */
+/** If a metric also exists in Kafka, its name follows the usual JMX exporter rules. */
 export const groupCoordinatorMetrics = defineMetrics({
   groups: {
     name: 'kafka_coordinator_group_groupmetadatamanager_numgroups',

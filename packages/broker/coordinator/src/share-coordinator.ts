@@ -30,7 +30,7 @@ interface ShareCoordinatorOptions extends ShareCoreOptions, TopicLayout, Runtime
 
 /**
  * Stores the state of share partitions. Each share partition maps to a partition of __share_group_state. If this broker
- * does not lead that partition, calls return NOT_COORDINATOR. No method rejects.
+ * does not lead that partition, calls return NOT_COORDINATOR. The methods never return a rejected promise.
  */
 export class ShareCoordinator implements ShareStates {
   readonly relocation: Relocation<ShareStateRecord>

@@ -27,7 +27,7 @@ import { describeShareOffsets, type ShareOffsetPorts } from './lag/share-offsets
 import type { ShardRequest } from './runtime/shard.ts'
 
 interface ShareGroupRequestOptions extends ShareOffsetPorts, Pick<ClusterView, 'whyNoShareGroups'> {
-  /** Passes a request to the core that owns the group. If `errorCode` is not NONE, fails the request instead. */
+  /** Passes a request to the core that owns the group. If `errorCode` is not NONE, the request fails instead. */
   readonly submit: <Response>(
     groupId: string,
     errorCode: ErrorCode,
@@ -39,7 +39,7 @@ interface ShareRequest<Response> extends Pick<ShardRequest<GroupInput, Response>
   readonly failure: (rejection: Rejection) => Response
 }
 
-/** Handles share group requests for the group coordinator (KIP-932). No method rejects. */
+/** Handles share group requests for the group coordinator (KIP-932). Its methods never return a rejected promise. */
 export class ShareGroupRequests {
   private readonly options: ShareGroupRequestOptions
 

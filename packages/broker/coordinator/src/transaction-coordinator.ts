@@ -64,9 +64,9 @@ interface EndTransaction extends ProducerClaim {
 
 /**
  * Coordinates transactions. This broker coordinates a transaction if it leads the transaction's partition of
- * __transaction_state. No method rejects. Failures are returned as error codes (NOT_COORDINATOR,
- * COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE …). Callers check that partitions exist. They also translate
- * errors that older request versions do not support.
+ * __transaction_state. The methods never return a rejected promise. Failures are returned as error codes
+ * (NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE …). Callers must check that partitions
+ * exist. They must also translate errors that older request versions do not support.
  */
 export class TransactionCoordinator {
   readonly relocation: Relocation<TransactionRecord>
@@ -95,7 +95,7 @@ export class TransactionCoordinator {
     this.runtime = new CoordinatorRuntime({
       ...options,
       createCore: (partition, epoch) => {
-        // After loading, the new core requests all markers again.
+        // The new core will request all markers again once it has loaded.
         this.writer.forget(partition)
         return new TransactionCore({
           settings,
@@ -165,7 +165,7 @@ export class TransactionCoordinator {
     })
   }
 
-  /** Resolves with an error code for each partition. Partitions not in the transaction get TRANSACTION_ABORTABLE. */
+  /** Resolves with each partition's error code, which is TRANSACTION_ABORTABLE if it is not in the transaction. */
   verifyPartitions(claim: ProducerClaim): Promise<(topic: string, partition: number) => number> {
     return this.submit<(topic: string, partition: number) => number>(claim.transactionalId, {
       input: (requestId) => ({ type: 'verify-partitions', requestId, ...claim }),
@@ -220,7 +220,7 @@ export class TransactionCoordinator {
     return response(ErrorCode.NONE, lists.flat())
   }
 
-  /** Passes a request to the core. In the rare case that the core needs a new producer id, resubmits it with one. */
+  /** Passes a request to the core. If the core needs a new producer id (rare), gets one and resubmits the request. */
   private async submitWithId(
     transactionalId: string,
     input: (

@@ -37,8 +37,8 @@ async function leading(): Promise<CoordinatorStory> {
 }
 
 /**
- * Sets up a member that reads the topic t. The first three partitions start at offsets 8, 8 and 50. The fourth has no
- * start offset yet, and the coordinator of the fifth is failing.
+ * Sets up a member that reads topic t. The first three partitions start at offsets 8, 8 and 50. The fourth partition
+ * has no start offset yet. The coordinator of the fifth partition is failing.
  */
 async function working(): Promise<CoordinatorStory> {
   const story = await leading()

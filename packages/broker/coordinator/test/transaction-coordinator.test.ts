@@ -63,7 +63,7 @@ class Coordination {
     for (let partition = 0; partition < PARTITIONS; partition++) this.coordinator.onLeadership(partition, false, epoch)
   }
 
-  /** Runs everything that is due and commits all appends. */
+  /** Runs all tasks that are due and commits all appends. */
   async settle(): Promise<void> {
     for (let turn = 0; turn < 10; turn++) {
       this.time.advance(0)

@@ -49,7 +49,10 @@ export interface BrokerOptions {
   readonly ports: BrokerPorts
 }
 
-/** The broker internals for serving clients without a Kafka listener. The usual rules apply to these clients too. */
+/**
+ * The parts of the broker that are needed to serve clients that do not connect through a Kafka listener. The usual
+ * rules apply to these clients too.
+ */
 export interface BrokerInside {
   readonly dispatcher: Dispatcher
   /** Dispatches the broker's own requests, without ACLs or quotas. */
@@ -80,7 +83,7 @@ export interface KafkaBroker {
   peerLost(broker: BrokerId, alive: Promise<boolean>): void
   readonly serveBrokerRequest: ServeBrokerRequest
   inside(): BrokerInside
-  /** Provides share group reports for the partitions that this broker leads. */
+  /** Provides reports on share groups for the partitions that this broker leads. */
   readonly shares: ShareReports
   /** The listeners, with their actual ports. */
   readonly addresses: readonly ListenerAddress[]
@@ -89,13 +92,13 @@ export interface KafkaBroker {
   readonly isOutOfDescriptors: boolean
 }
 
-/** A response that names other brokers as leaders is delayed this long, so that this broker can notice a crash. */
+/** A response that names other brokers as leaders is delayed this long, to give this broker time to notice a crash. */
 const NOTICE_MS = 10
 
 /**
- * The accept backlog when `socket.listen.backlog.size` is not set. Kafka's default assumes a dedicated acceptor thread.
- * In Gregor, a thousand clients may connect within one event-loop iteration. The kernel drops connection attempts that
- * overflow the backlog, and those clients retry only after 1, 3, 7 and 15 s.
+ * The accept backlog to use if `socket.listen.backlog.size` is not set. Kafka's default assumes a dedicated acceptor
+ * thread. In Gregor, a thousand clients may connect within one event-loop iteration. The kernel drops connection
+ * attempts that overflow the backlog, and those clients do not retry until 1, 3, 7 and 15 s later.
  */
 const BACKLOG_BY_DEFAULT = 4096
 

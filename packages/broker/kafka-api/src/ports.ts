@@ -15,7 +15,7 @@ import type { MetadataDelta, MetadataImage } from '@gregor/metadata'
 import type { Api, RecordsFault } from '@gregor/protocol'
 import type { Replicas } from '@gregor/replication'
 
-/** The cluster's metadata as this broker has applied it. */
+/** The cluster metadata that this broker has applied so far. */
 export interface MetadataSource {
   /** Always the latest image. Its parts are replaced, never mutated. */
   readonly image: MetadataImage
@@ -64,8 +64,8 @@ export interface TransactionWrite {
   readonly partitions: readonly { readonly topic: string; readonly partition: PartitionIndex }[]
   /**
    * If true, the coordinator adds the partitions to the transaction, starting the transaction if necessary. This
-   * applies to Produce from v12 on and TxnOffsetCommit from v5 on (KIP-890). If false, the coordinator only checks that
-   * AddPartitionsToTxn has already added them.
+   * applies to Produce v12+ and TxnOffsetCommit v5+ (KIP-890). If false, the coordinator only checks that
+   * AddPartitionsToTxn has already added the partitions.
    */
   readonly adds: boolean
 }
@@ -88,7 +88,8 @@ export interface TransactionVerifier {
 }
 
 /**
- * Gives access to the groups that this broker coordinates. Its promises never reject. Topics are identified by name.
+ * Provides access to the groups that this broker coordinates. Its methods never return a rejected promise. Topics are
+ * identified by name.
  *
  * @public The declarations that the compiler emits for `createHandlerPorts` refer to this type.
  */
@@ -112,7 +113,7 @@ export type GroupPort = Pick<
   | 'shareGroups'
 >
 
-/** Gives access to the transactions that this broker coordinates. Its promises never reject. */
+/** Provides access to the transactions that this broker coordinates. Its methods never return a rejected promise. */
 export type TransactionPort = Pick<
   TransactionCoordinator,
   'initProducer' | 'addPartitions' | 'verifyPartitions' | 'endTransaction' | 'describeTransactions' | 'listTransactions'
@@ -120,7 +121,7 @@ export type TransactionPort = Pick<
 
 /** Sends requests to other brokers and to this one. */
 export interface BrokerPort {
-  /** Rejects if the broker is unknown, does not respond before the deadline, or rejects the request. */
+  /** Fails if the broker is unknown, does not respond before the deadline, or rejects the request. */
   ask<Request, RequestInput, Response, ResponseInput>(
     broker: number,
     api: Api<Request, RequestInput, Response, ResponseInput>,

@@ -37,7 +37,7 @@ function forEachVersion(check: (harness: Harness, ask: () => Promise<unknown>) =
 describe('every advertised version gets a response', () => {
   forEachVersion(async (harness, ask) => {
     await expect(ask()).resolves.toBeDefined()
-    // This listener does not use SASL.
+    // Rejected logins are expected, because this listener does not use SASL.
     expect(harness.logger.lines.filter((line) => !line.startsWith('Rejected a login'))).toEqual([])
   })
 })
@@ -73,7 +73,7 @@ describe('every version returns UNKNOWN_SERVER_ERROR when its handler throws', (
 
 test('ApiVersions lists every supported API', async () => {
   const harness = new Harness()
-  // The client metrics APIs are advertised only while there is a subscription.
+  // The client metrics APIs are advertised only if a subscription exists.
   const subscription = {
     resourceType: ConfigResourceType.clientMetrics,
     resourceName: 'all',

@@ -10,7 +10,7 @@ import { Harness } from './support/harness.ts'
 const turn = (): Promise<void> => new Promise((resolve) => void setImmediate(resolve))
 const manyBatches: readonly StateBatch[] = Array(0.6 * MESSAGE_BATCHES_MAX)
 
-/** Broker 1 coordinates all states. The keys alternate between two topics. */
+/** Broker 1 is the coordinator for all share partitions. The keys alternate between two topics. */
 async function withKeys(count: number) {
   const harness = new Harness()
   const leaders = Array.from({ length: count }, () => 1)

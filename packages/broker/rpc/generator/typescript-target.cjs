@@ -1,6 +1,7 @@
-// A target for protobufjs-cli's pbjs. Instead of the default JavaScript classes, it generates TypeScript that builds on
-// src/wire. The generated code uses plain readonly objects with a stable shape, numbers for 64-bit integers and Buffer
-// views for bytes. It computes sizes before writing. It is a third as large as the default output.
+// A code generation target for protobufjs-cli's pbjs. Instead of the default JavaScript classes, it generates
+// TypeScript that builds on src/wire. The generated code uses plain readonly objects with a stable shape. It represents
+// 64-bit integers as numbers and bytes as Buffer views. It computes sizes before writing. The output is one third the
+// size of the default output.
 'use strict'
 
 const scalars = {

@@ -4,15 +4,15 @@ import type { BrokerEpoch, BrokerId } from '@gregor/base'
 const USUAL_GAP_MS = 300
 /** When timers fire this late on average, all timeouts are doubled. */
 const DOUBLING_DELAY_MS = 25
-/** The delay is averaged over this many timers. A single process pause stops affecting the average within seconds. */
+/** The delay is averaged over this many timers. The effect of a single process pause wears off within seconds. */
 const DELAYS_AVERAGED = 20
 /** Upper limit of the timeout multiplier. */
 const SLOWNESS_MAX = 10
-/** The longest gap is remembered for between one and two times this duration. */
+/** The longest gap is remembered for at least this long and at most twice this long. */
 const MEMORY_MS = 30_000
-/** A longer silence means that the peer's process was stopped. Such a gap says nothing about the peer's speed. */
+/** A longer gap means that the peer's process was stopped. Such a gap says nothing about how slow the peer is. */
 const GAP_MS_MAX = 10_000
-/** A gap of at least this length counts as an outage, unless it follows the previous gap by less than this time. */
+/** A gap of at least this length counts as an outage, unless the previous gap ended less than this long before it. */
 const OUTAGE_MS = 3_000
 
 /**
@@ -26,7 +26,7 @@ export class FailureDetector {
   readonly #peers = new Map<BrokerId, Peer>()
   #delayMs = 0
 
-  /** Called for each message from a peer that sends regularly. `gapMs` is the preceding silence on this channel. */
+  /** Called for each message from a peer that sends regularly. `gapMs` is the time since the channel's last message. */
   heard(
     peer: BrokerId,
     { gapMs, nowMs, channel = '' }: { readonly gapMs: number; readonly nowMs: number; readonly channel?: string }
@@ -49,15 +49,16 @@ export class FailureDetector {
   }
 
   /**
-   * Called when the peer is declared dead because it was silent on a channel. Only a message on that channel ends the
-   * silence. Otherwise, if one channel were cut and another still worked, each retry would count as a new gap.
+   * Called when the peer is declared dead because it was silent on a channel. The gap lasts until a message arrives on
+   * that same channel. Otherwise, if one channel were down and another still worked, each retry would count as a new
+   * gap.
    */
   gaveUp(peer: BrokerId, sinceMs: number, channel = ''): void {
     const { silentSinceMs } = this.#peer(peer)
     if (!silentSinceMs.has(channel)) silentSinceMs.set(channel, sinceMs)
   }
 
-  /** Stores the peer's registration epoch. Discards what was learned about an earlier process with the same id. */
+  /** Stores the peer's registration epoch. Discards any measurements from an earlier process with the same id. */
   registered(peer: BrokerId, epoch: BrokerEpoch): void {
     if (this.#peer(peer).epoch === epoch) return
     this.#peers.set(peer, { ...unknownPeer(), epoch })
@@ -74,7 +75,7 @@ export class FailureDetector {
     return Math.min(Math.max(1 + this.#delayMs / DOUBLING_DELAY_MS, gapMs / USUAL_GAP_MS), SLOWNESS_MAX)
   }
 
-  /** Whether other peers exist and all of them have been silent since `sinceMs`. That suggests a local problem. */
+  /** True if there are other peers and all of them have been silent since `sinceMs`. This suggests a local problem. */
   othersAreSilent(peer: BrokerId, sinceMs: number): boolean {
     const others = [...this.#peers].filter(([id, { heardMs }]) => id !== peer && heardMs > sinceMs - GAP_MS_MAX)
     return others.length > 0 && others.every(([, { heardMs }]) => heardMs <= sinceMs)
@@ -90,7 +91,7 @@ export class FailureDetector {
 }
 
 interface Peer {
-  /** Undefined while this node has not seen the peer's registration. */
+  /** Undefined until this node has seen the peer's registration. */
   readonly epoch: BrokerEpoch | undefined
   heardMs: number
   respondedMs: number
@@ -108,17 +109,17 @@ function unknownPeer(): Peer {
   }
 }
 
-/** Tracks the longest gap over a window of one to two `MEMORY_MS`. A new gap can at most double the result. */
+/** Tracks the longest gap over a window of one to two times `MEMORY_MS`. A new gap can at most double the result. */
 class LongestGap {
   #sinceMs = -Infinity
   #now = 0
   #before = 0
-  /** The end time of the latest gap, the length of the responsive period before it, and the longest earlier gap. */
+  /** When the latest gap ended, how long the peer was responsive before that gap, and the longest earlier gap. */
   #latest = { endMs: -Infinity, punctualMs: Infinity, longestMs: 0 }
 
   note(gapMs: number, nowMs: number): void {
     const longestMs = this.longest(nowMs)
-    // Each channel to the peer reports the same gap.
+    // The same gap is reported once for each channel to the peer.
     const isNew = nowMs - gapMs / 2 > this.#latest.endMs
     if (isNew) this.#latest = { endMs: nowMs, punctualMs: nowMs - gapMs - this.#latest.endMs, longestMs }
     const isOutage = gapMs >= OUTAGE_MS && this.#latest.punctualMs >= OUTAGE_MS

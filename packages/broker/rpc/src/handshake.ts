@@ -8,7 +8,7 @@ export interface Greeting {
   readonly clusterId: string
   readonly fromNodeId: number
   readonly incarnationId: string
-  /** `ANY_NODE` accepts whichever node listens at the address. */
+  /** If this is `ANY_NODE`, the caller accepts whichever node is listening at the address. */
   readonly toNodeId: number
   readonly features?: string | undefined
   readonly directoryId?: string | undefined

@@ -1,5 +1,5 @@
 export interface PeerLimits {
-  /** The maximum message size in both directions. Larger messages break the stream, so all nodes must agree on it. */
+  /** The maximum message size in both directions. It must match on all nodes, as larger messages break the stream. */
   readonly messageBytesMax: number
   /** How many encoded bytes can be queued on one stream before `send` returns false. */
   readonly sendWindowBytes: number
@@ -10,14 +10,14 @@ export interface PeerLimits {
   /** A connection is probed after it has been idle for this long. */
   readonly keepaliveTimeMs: number
   /**
-   * A connection is dropped if a probe gets no response for this long, for example after a power failure or a cable
-   * cut. A broken connection is taken as a sign that the peer has died, so the timeout is long enough for a busy
-   * machine to respond.
+   * A connection is dropped if a probe gets no response for this long, for example because the peer lost power or a
+   * cable was cut. A broken connection is treated as a sign that the peer has died, so the timeout must give a busy
+   * machine enough time to respond.
    */
   readonly keepaliveTimeoutMs: number
   /** How long a graceful close waits for the other side to close too. */
   readonly closeTimeoutMs: number
-  /** Maximum number of concurrent streams and calls per connection. The caller queues any beyond this limit. */
+  /** The maximum number of concurrent streams and calls per connection. The caller queues any additional ones. */
   readonly streamsPerConnectionMax: number
 }
 

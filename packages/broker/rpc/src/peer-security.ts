@@ -44,7 +44,7 @@ const clientAuth = '1.3.6.1.5.5.7.3.2'
 
 /**
  * Returns the reason why other nodes with the same config would reject these certificates, or undefined if the
- * certificates are acceptable. Without this check, a bad new certificate would cut off one node after another.
+ * certificates are acceptable. Without this check, rolling out a bad certificate would disconnect the nodes one by one.
  */
 export function whyRefusedByNodes(
   { own, trusted = [] }: Certificates,

@@ -5,21 +5,22 @@ export interface StreamEnd {
 }
 
 /**
- * One end of a bidirectional message stream to a peer. Messages arrive in order, or the stream ends. The window is
- * bounded: after `send` returns false, wait for `onWritable`. The simulator has its own implementation.
+ * One end of a bidirectional message stream to a peer. Messages are delivered in order. If that is not possible, the
+ * stream ends. The send window is bounded, so wait for `onWritable` after `send` returns false. The simulator has its
+ * own implementation.
  */
 export interface PeerStream<Outgoing, Incoming> {
   /**
-   * Queues a message of about `bytes` bytes, and returns false if the window is now full. The call is ignored after the
-   * stream has ended. The caller must not change the message or its buffers afterwards, because they are encoded later
-   * without a copy.
+   * Queues a message of about `bytes` bytes. Returns false if the window is now full. Does nothing if the stream has
+   * ended. The caller must not modify the message or its buffers afterwards, because they are encoded later and are not
+   * copied.
    */
   send(message: Outgoing, bytes?: number): boolean
   readonly writable: boolean
   close(): void
-  /** Sets the handlers and delivers any messages received so far. `onEnd` is called exactly once, and last. */
+  /** Sets the handlers and delivers any messages received so far. `onEnd` is called exactly once, at the very end. */
   listen(handlers: {
-    /** True if `onMessage` keeps no views into a message's `bytes` fields. Their memory can then be reused. */
+    /** True if `onMessage` does not keep views of a message's `bytes` fields, so their memory can be reused. */
     readonly copiesBytes?: boolean
     readonly onMessage: (message: Incoming) => void
     readonly onWritable?: () => void
@@ -27,7 +28,7 @@ export interface PeerStream<Outgoing, Incoming> {
   }): void
 }
 
-/** The node at the other end of an accepted stream; its cluster id and node id have been checked. */
+/** The node at the other end of an accepted stream. Its cluster id and node id have already been checked. */
 export interface PeerIdentity {
   readonly nodeId: number
   readonly incarnationId: string

@@ -40,7 +40,7 @@ export interface LocalIdentity {
   readonly incarnationId: string
   /** Returns the cluster id, or '' while it is unknown. Nodes with different ids reject each other. */
   readonly clusterId: () => string
-  /** The features that this version supports, as text. By default none are reported. */
+  /** The features that this version supports, as text. By default, no features are reported. */
   readonly features?: string
   /** The `directory.id` that identifies this process as a member of the quorum. */
   readonly directoryId?: string
@@ -54,21 +54,21 @@ export interface PeerAddress {
 
 /**
  * A connection to one remote node. It connects on first use. If the connection is lost, the next stream or call
- * reconnects. There is no backoff here, so callers must space out their own attempts.
+ * reconnects. There is no backoff, so callers must limit their own retry rate.
  */
 export interface PeerConnection {
   readonly address: PeerAddress
   /** Set `large` for a snapshot, which must not delay other messages. */
   raft(options?: { readonly large: boolean }): PeerStream<RaftBatch, RaftBatch>
-  /** The session of a broker with the active controller. */
+  /** Opens a broker's session with the active controller. */
   session(): PeerStream<BrokerMessageInput, ControllerMessage>
-  /** Opens the stream that carries all partitions that this broker replicates from this peer. */
+  /** Opens the stream for replicating partitions from this peer. One stream carries all of those partitions. */
   follow(): PeerStream<FollowerMessageInput, LeaderMessage>
-  /** Opens a stream for requests on behalf of an HTTP client. */
+  /** Opens a stream that relays the requests of an HTTP client. */
   relay(): PeerStream<RelayRequestInput, RelayResponse>
   /** Rejects with a PeerError. If the error is 'deadline' or 'broken', the request may still have taken effect. */
   call(request: CallRequestInput, options: { readonly deadlineMs: number }): Promise<CallResponse>
-  /** Checks that the peer is alive and returns its incarnation id. Uses a new connection in case others are broken. */
+  /** Checks that the peer is alive and returns its incarnation id. Uses a new connection, as others may be broken. */
   ping(options: { readonly deadlineMs: number }): Promise<PingResponse>
   /** Ends the connection's streams gracefully and rejects its pending calls. */
   close(): void
@@ -79,7 +79,7 @@ export interface Peers {
   connect(address: PeerAddress): PeerConnection
 }
 
-/** A handler gets its stream before any message arrives, and must call `listen` on it synchronously. */
+/** A handler receives its stream before any message arrives. It must call `listen` on the stream synchronously. */
 export interface PeerHandlers {
   readonly raft: (stream: PeerStream<RaftBatch, RaftBatch>, peer: PeerIdentity) => void
   readonly session: (stream: PeerStream<ControllerMessageInput, BrokerMessage>, peer: PeerIdentity) => void
@@ -91,11 +91,11 @@ export interface PeerHandlers {
 }
 
 export interface PeerServer {
-  /** Each handler can be registered only once. Until a handler is registered, peers that need it are rejected. */
+  /** Each handler can be registered only once. Until a handler is registered, calls to it are rejected. */
   register(handlers: Partial<PeerHandlers>): void
   /** Starts listening, and resolves with the port. Rejects if the address is in use or does not belong to this host. */
   listen(): Promise<{ readonly host: string; readonly port: number }>
-  /** Stops accepting connections, ends streams gracefully and lets calls finish. Closes forcibly after a timeout. */
+  /** Stops accepting connections, ends streams gracefully and lets calls finish. Forces a close after a timeout. */
   close(): Promise<void>
 }
 

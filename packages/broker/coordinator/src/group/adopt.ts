@@ -1,5 +1,5 @@
-// Adopts group state that Kafka wrote to another partition. This code runs in the partition where the group belongs.
-// Anything already written to this partition is newer and takes precedence.
+// Takes over group state that Kafka wrote to another partition. This code runs in the partition where the group
+// belongs. Any state that this partition already has is newer and takes precedence.
 import { type Adoption, COPIED, type Misplaced } from '../relocation/inputs.ts'
 import { committedResponse, type RequestId } from '../runtime/core.ts'
 import { union } from './consumer/assignment.ts'
@@ -9,7 +9,7 @@ import type { GroupRecord } from './records.ts'
 import { forgetTopics, NO_STATES, topicsWithState, withNames } from './share/state-partitions.ts'
 import type { Superseded, View } from './superseded.ts'
 
-/** The maximum number of offsets per append. They fit in a batch even with 4 KiB of metadata each. */
+/** The maximum number of offsets per append. This many offsets fit in a batch even if each has 4 KiB of metadata. */
 const RECORDS_PER_APPEND_MAX = 100
 
 type OffsetRecord = Extract<GroupRecord, { readonly type: 'offset' }>
@@ -23,8 +23,8 @@ interface Adopting {
 export function adoptGroup(adopting: Adopting, requestId: RequestId<Adoption | number>): void {
   const { context, misplaced, superseded } = adopting
   const missing = missingRecords(adopting, 'newest')
-  // Skip partitions with a pending transactional offset. That offset is newer, and the write would discard it. If the
-  // transaction aborts, a later round writes the skipped offset.
+  // Skip partitions with a pending transactional offset. The pending offset is newer, and this write would discard it.
+  // If the transaction aborts, the skipped offset is written in a later round.
   const records = missing.filter((record) => record.type !== 'offset' || !context.state.pendingOffsets.has(record.key))
   const isUndecided = misplaced.isUndecided && !superseded.hasGroup(misplaced.key, 'newest')
   const isAwaited = isUndecided || records.length < missing.length
@@ -64,11 +64,11 @@ function isOffsetMissing({ context, superseded }: Adopting, { key, value }: Offs
   if (superseded.hasOffset(key, view) || context.cluster.topics.byName(key.topic) === undefined) return false
   const { offsets } = context.state
   const own = view === 'newest' ? offsets.get(key) : offsets.committed(key)
-  // If this partition has an older offset, that offset was copied before one of Kafka's transactions committed.
+  // An older offset in this partition was copied while a transaction from before the migration was still open.
   return own === undefined || own.commitTimestampMs < value!.commitTimestampMs
 }
 
-/** Adds only topics that never had state in this partition, because adding a topic again resets its progress. */
+/** Adds a topic only if it has never had state in this partition, because re-adding a topic resets its progress. */
 function missingShareStates(
   { context: { state, cluster }, superseded }: Adopting,
   { group, value }: Extract<GroupRecord, { readonly type: 'share-states' }>,

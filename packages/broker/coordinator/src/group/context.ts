@@ -94,7 +94,7 @@ export class GroupContext {
     if (timer !== undefined) this.effects.push({ type: 'cancel-timer', timer })
   }
 
-  /** `held` is the assignment of the affected member. */
+  /** `held` is the assignment of the member that the event is about. */
   emit(event: GroupEvent, held?: Assignment): void {
     recordInHistory(this, event, held)
     this.effects.push({ type: 'event', event })

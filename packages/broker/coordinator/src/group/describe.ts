@@ -9,7 +9,7 @@ import type { DescribeInput, HistoryInput, ListInput } from './inputs.ts'
 import { lastHeard } from './last-heard.ts'
 
 const describedBy = { consumer: 'ConsumerGroupDescribe', share: 'ShareGroupDescribe' } as const
-/** From this version on, an unknown group is an error. Earlier versions report it as Dead (KIP-1043). */
+/** Starting with this version, an unknown group is an error. Earlier versions report it as Dead (KIP-1043). */
 const GROUP_ID_NOT_FOUND_VERSION = 6
 
 /** DescribeGroups (key 15) for one group. */

@@ -49,7 +49,7 @@ export function createGroupObserver(logger: Logger, metrics: Metrics): RuntimeOb
     loaded({ partition, durationMs, recordCount }) {
       loadSeconds.observe(durationMs / 1000)
       const fields = { partition, records: recordCount, durationMs: Math.round(durationMs) }
-      // There are fifty partitions by default, most of them empty.
+      // There are 50 partitions by default, and most of them are empty.
       logger[recordCount === 0 ? 'debug' : 'info'](fields, 'Loaded groups and offsets')
     },
     appended({ recordCount }) {

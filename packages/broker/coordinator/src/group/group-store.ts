@@ -3,7 +3,7 @@ import type { VersionedMap } from '../runtime/versioned-map.ts'
 interface StoredGroup<Record> {
   readonly exists: boolean
   readonly existsCommitted: boolean
-  /** Whether the group is deleted and would stay deleted after a rollback. */
+  /** True if the group is deleted and a rollback would not restore it. */
   readonly isVacant: boolean
   replay(record: Record): void
 }

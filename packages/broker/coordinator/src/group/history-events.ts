@@ -14,7 +14,7 @@ interface EventContext {
   readonly now: Now
 }
 
-/** Adds an event to the group's history. `held` is the assignment of the affected member. */
+/** Adds an event to the group's history. `held` is the assignment of the member that the event is about. */
 export function recordInHistory(context: EventContext, event: GroupEvent, held: Assignment | undefined): void {
   const { history } = context.state
   const { group } = event

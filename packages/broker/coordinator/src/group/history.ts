@@ -20,7 +20,7 @@ export interface HistoryEvent {
   readonly instance?: string | null
   readonly clientId?: string
   readonly clientHost?: string
-  /** The partitions of a member that has left, with the offsets that were committed at that time. */
+  /** The partitions that a member owned when it left, along with their committed offsets at that time. */
   readonly partitions?: readonly HeldPartition[]
   /** The number of partitions omitted from `partitions`. */
   readonly morePartitions?: number
@@ -36,7 +36,7 @@ export interface HeldPartition {
 /** The maximum total number of events across all groups of a coordinator partition. */
 const EVENTS_MAX = 5000
 
-/** Keeps each group's recent events. If there are too many, those of the least recently active group are dropped. */
+/** Keeps each group's recent events. When full, it drops the events of the least recently active group. */
 export class GroupHistories {
   private readonly groupEventsMax: number
   /** The events of each group, with the least recently active group first. */

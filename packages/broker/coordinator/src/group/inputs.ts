@@ -63,7 +63,7 @@ export interface TxnOffsetCommitInput extends RequestInput<'txn-offset-commit', 
 
 interface EndTransactionInput {
   readonly type: 'end-transaction'
-  /** The response is the log's error code. */
+  /** The response to this request is the error code that the log returned. */
   readonly requestId: RequestId<number>
   readonly marker: EndTransactionMarker
 }

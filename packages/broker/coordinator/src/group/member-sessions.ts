@@ -6,7 +6,7 @@ interface Timers<Input> {
   cancelTimer(timer: number | undefined): void
 }
 
-/** The time at which a silent member's session expires. If the timer fires earlier, it is rescheduled. */
+/** The session expires at this time unless it is extended. If the timer fires earlier, it is rescheduled. */
 interface Session {
   deadlineMs: number
   readonly timer: number
@@ -37,7 +37,7 @@ export class MemberSessions<Input> {
     this.setTimer(context, memberId, deadlineMs)
   }
 
-  /** Called when the member's timer fires. Returns whether its session has expired. */
+  /** Called when the member's timer fires. Returns true if the member's session has expired. */
   onTimer(context: Timers<Input>, memberId: string): boolean {
     const deadlineMs = this.deadlineOf(memberId)
     if (deadlineMs === undefined) return false

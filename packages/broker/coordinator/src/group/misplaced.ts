@@ -1,4 +1,5 @@
-// Runs in the partition where Kafka stored a group. Offers the group to the correct partition, then deletes it here.
+// This code runs in the partition where Kafka stored a group. It hands the group over to the correct partition and then
+// deletes the local copy.
 import { ErrorCode } from '@gregor/protocol'
 import type { Misplaced } from '../relocation/inputs.ts'
 import { committedResponse, type RequestId } from '../runtime/core.ts'
@@ -30,13 +31,13 @@ export function listMisplacedGroups(
   })
 }
 
-/** Whether the group can no longer change. Every misplaced group ends up empty, because no heartbeats reach it. */
+/** True if the group can no longer change. A misplaced group gets no heartbeats, so it eventually becomes empty. */
 function isFinal({ state }: GroupContext, group: string): boolean {
   const isBusy = state.pendingOffsets.isAnyUndecided(group) || state.shareSoftState.get(group)?.job !== undefined
   return !isBusy && groupStateOf(state, group) === GroupStateName.empty
 }
 
-/** Returns the records for the group without its members. The members will rejoin at their new coordinator. */
+/** Returns the records for the group without its members. The members will rejoin the group on the new coordinator. */
 function emptyGroupRecords({ state, cluster, now }: GroupContext, group: string): GroupRecord[] {
   const consumerGroup = state.consumerGroups.get(group)
   if (consumerGroup !== undefined) {
@@ -62,7 +63,7 @@ function emptyGroupRecords({ state, cluster, now }: GroupContext, group: string)
   return [{ type: 'group', group, value: stored.members.length === 0 ? stored : emptied }]
 }
 
-/** Deletes the group's records. A share group's partition states are kept, because the relocated group uses them. */
+/** Deletes the group's records. Share partition state is kept, because the relocated group still uses it. */
 export function releaseGroup(context: GroupContext, group: string, requestId: RequestId<number>): void {
   if (!isFinal(context, group)) return context.respond(requestId, ErrorCode.NONE)
   const responses = [committedResponse(requestId, ErrorCode.NONE, (errorCode) => errorCode)]

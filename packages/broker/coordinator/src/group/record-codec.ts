@@ -16,7 +16,7 @@ import { decodeShareRecord, encodeShareRecord } from './share/record-codec.ts'
 /** The int16 record type that starts each key in __consumer_offsets. Before 0.9, Kafka used type 0 for offsets. */
 const KeyType = { legacyOffset: 0, offset: 1, group: 2 } as const
 
-/** The newest version that every Kafka release since 2.1 can read. Version 4 of an offset value adds the topic id. */
+/** The newest version that Kafka 2.1 and later can read. Offset values have a topic id starting in version 4. */
 const GROUP_VALUE_VERSION = 3
 const OFFSET_VALUE_VERSION = 3
 const OFFSET_VALUE_VERSION_WITH_TOPIC_ID = 4
@@ -74,7 +74,7 @@ function encodeOffset(value: CommittedOffset): Buffer {
   )
 }
 
-/** Only version 1 has the expiry time, and only version 4 has the topic id. The expiry time takes precedence. */
+/** Only version 1 has the expiry time, and only version 4 has the topic id. If both are set, version 1 is used. */
 function offsetVersion({ expireTimestampMs, topicId }: CommittedOffset): number {
   if (expireTimestampMs !== -1) return OFFSET_VALUE_VERSION_WITH_EXPIRY
   return topicId === ZERO_TOPIC_ID ? OFFSET_VALUE_VERSION : OFFSET_VALUE_VERSION_WITH_TOPIC_ID
@@ -97,7 +97,7 @@ function encodeGroup(value: GroupMetadataValue): Buffer {
   return encodeVersioned(encodeGroupMetadataValue, value, { version: GROUP_VALUE_VERSION })
 }
 
-/** Copies the members' bytes, because a slice would keep the entire read buffer in memory. */
+/** Copies each member's byte fields, because a slice would keep the entire read buffer in memory. */
 function decodeGroup(value: Buffer): GroupMetadataValue {
   const decoded = decodeVersioned(decodeGroupMetadataValue, value)
   const members = decoded.members.map((member) => ({

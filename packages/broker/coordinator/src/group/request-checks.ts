@@ -3,7 +3,7 @@ import type { JoinGroupRequest } from '@gregor/protocol/messages/join-group'
 import type { SyncGroupRequest } from '@gregor/protocol/messages/sync-group'
 import { fitsInRecord } from '../runtime/record-strings.ts'
 
-/** Requests about group membership require a non-empty group id. */
+/** Group membership requests require a non-empty group id. */
 export function checkGroupId(groupId: string): ErrorCode {
   return groupId !== '' && fitsInRecord(groupId) ? ErrorCode.NONE : ErrorCode.INVALID_GROUP_ID
 }

@@ -18,13 +18,13 @@ export interface GroupsState {
   readonly groupMetadata: VersionedMap<string, GroupMetadataValue>
   /** Hard state: the consumer groups (KIP-848). No group id is both a classic group and a consumer group. */
   readonly consumerGroups: GroupStore<ConsumerRecord, ConsumerGroup>
-  /** Hard state: the share groups (KIP-932). A share group has no committed offsets, and no other group has its id. */
+  /** Hard state: the share groups (KIP-932). They have no committed offsets. No other group can have the same id. */
   readonly shareGroups: GroupStore<ShareRecord, ShareGroup>
   /** Hard state: the latest record of each offset. */
   readonly offsets: OffsetStore
   /** Hard state: offsets of open transactions. */
   readonly pendingOffsets: PendingOffsets
-  /** Soft state: classic groups with members or pending member ids. Any other classic group is Empty. */
+  /** Soft state: the classic groups that have members or pending member ids. Any other classic group is Empty. */
   readonly classicGroups: Map<string, ClassicGroup>
   readonly consumerSoftState: Map<string, ConsumerSoftState>
   readonly shareSoftState: Map<string, ShareSoftState>
@@ -32,9 +32,9 @@ export interface GroupsState {
   readonly history: GroupHistories
   /** The wall-clock time at which this coordinator was loaded. */
   loadedAtMs: number
-  /** The number of topic changes since this coordinator was loaded. */
+  /** The number of times that topics have changed since this coordinator was loaded. */
   topicChanges: number
-  /** Undefined unless this partition may adopt state from another partition. */
+  /** Set only if this partition may take over misplaced state from another partition. */
   superseded: Superseded | undefined
   nextTimer: number
 }

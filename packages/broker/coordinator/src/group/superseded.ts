@@ -7,11 +7,11 @@ import { topicsWithState } from './share/state-partitions.ts'
 /** Selects either all records or only the committed ones. */
 export type View = 'newest' | 'committed'
 
-/** Tracks deletions and replacements in the log, so that older state from another partition cannot undo them. */
+/** Tracks deleted and replaced keys, so that older state from another partition cannot undo those changes. */
 export class Superseded {
   readonly #facts: VersionedMap<string, true>
   readonly #offsets: OffsetStore
-  /** The group whose offset was deleted most recently. Cleared by any record that is not a tombstone. */
+  /** The group that most recently had an offset deleted. Any record other than a tombstone clears this field. */
   #deletingGroup: string | undefined
 
   constructor(undoLog: UndoLog, offsets: OffsetStore) {
@@ -31,8 +31,8 @@ export class Superseded {
       this.#add(offsetFact(record.key))
     } else if (record.type === 'share-group') this.#add(`group ${record.group}`)
     else if (record.type === 'group' || record.type === 'consumer-group') {
-      // A group tombstone without offset tombstones means that the group either changed type or expired before it
-      // committed any offsets. In both cases, the offsets that Kafka stored for the group may still be needed.
+      // If a group tombstone has no offset tombstones, the group either changed type or expired before it committed any
+      // offsets. In both cases, the offsets that Kafka stored for the group may still be needed.
       const isDeletion = this.#deletingGroup === record.group && !this.#offsets.hasAny(record.group)
       this.#add(`${isDeletion ? 'group' : 'record'} ${record.group}`)
     }

@@ -5,7 +5,7 @@ import type { GroupRecord } from './records.ts'
 /** The maximum number of tombstones per append. This many tombstones easily fit in one batch. */
 const TOMBSTONES_PER_APPEND_MAX = 1000
 
-/** Appends a group's tombstones, split into several appends if necessary. `completion` runs after the last append. */
+/** Appends a group's tombstones, using several appends if necessary. `completion` runs after the last append. */
 export function appendTombstones(
   context: GroupContext,
   groupId: string,
@@ -24,7 +24,7 @@ export function appendTombstones(
   }
 }
 
-/** The tombstones for a group's offsets in matching topics. Pending offsets of open transactions are included. */
+/** Returns the tombstones for a group's offsets in matching topics, including offsets in open transactions. */
 export function offsetTombstones(
   context: GroupContext,
   group: string,

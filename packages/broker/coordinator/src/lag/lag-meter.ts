@@ -7,7 +7,7 @@ interface LagMeterOptions {
   readonly ports: LagPorts
   /** This coordinator's groups, in priority order. */
   readonly groups: () => readonly GroupPositions[]
-  /** The maximum number of groups that have metrics. */
+  /** The maximum number of groups for which metrics are reported. */
   readonly groupsMax: number
   readonly clock: Clock
   readonly metrics: Metrics

@@ -11,15 +11,15 @@ export interface CommittedPosition extends LagPartition {
   readonly doneCount?: number
 }
 
-/** Sends queries to partition leaders. A query rejects if the leader is unreachable. */
+/** Sends queries to partition leaders. A query fails if the leader is unreachable. */
 export interface LagPorts {
   /** Returns undefined if the partition has no leader or does not exist. */
   leaderOf(topic: string, partition: number): number | undefined
-  /** Returns the last stable offsets in the order of `partitions`, with undefined for unknown ones. */
+  /** Returns the last stable offsets in the same order as `partitions`. An unknown offset is undefined. */
   stableEnds(broker: number, partitions: readonly LagPartition[]): Promise<readonly (number | undefined)[]>
   /** Like `stableEnds`, but returns the high watermarks. */
   ends(broker: number, partitions: readonly LagPartition[]): Promise<readonly (number | undefined)[]>
-  /** Returns the timestamp of the batch at an offset, if known. For a deleted offset, uses the oldest batch. */
+  /** Returns the timestamp of the batch at an offset, if known. If the offset was deleted, uses the oldest batch. */
   timestampAt(broker: number, position: LagPartition & { readonly offset: number }): Promise<number | undefined>
   /** Returns a topic's retention time, or Infinity if it is unlimited. */
   retentionMs(topic: string): number

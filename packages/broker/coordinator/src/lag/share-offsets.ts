@@ -25,7 +25,7 @@ interface Start extends StateSummary {
 
 const UNKNOWN = -1
 
-/** Builds one group's topics for DescribeShareGroupOffsets (key 90). `initialized` lists partitions that have state. */
+/** Builds a group's topic list for DescribeShareGroupOffsets (key 90). The `initialized` partitions have state. */
 export async function describeShareOffsets(
   ports: ShareOffsetPorts,
   { groupId, topics: named }: DescribeShareGroupOffsetsRequestGroup,
@@ -70,7 +70,7 @@ function readStarts({ topics, states }: ShareOffsetPorts, groupId: string, parti
 const isCounted = ({ errorCode, startOffset, deliveryCompleteCount }: Start): boolean =>
   errorCode === ErrorCode.NONE && startOffset >= 0 && deliveryCompleteCount >= 0
 
-/** Reads the high watermarks. A partition whose leader is unreachable gets undefined. */
+/** Reads the high watermarks. The result is undefined for a partition whose leader is unreachable. */
 async function readEnds(
   lag: LagPorts | undefined,
   starts: readonly Start[]

@@ -32,7 +32,7 @@ function markerOf(task: MarkerTask, markers: readonly Marker[]): WritableTxnMark
   }
 }
 
-/** Finds a marker's error code in a response. If a partition is missing from the response, its marker has failed. */
+/** Finds a marker's error code in a response. If the response omits the partition, the write counts as failed. */
 export function responseCodes(response: WriteTxnMarkersResponse): (marker: Marker) => number {
   const codes = new Map<string, number>()
   for (const { producerId, topics } of response.markers) {

@@ -115,7 +115,7 @@ export class MarkerWriter {
   private route(item: Item): void {
     if (item.ending.dropped) return
     const leader = this.options.ports.leaderOf(item.topic, item.partition)
-    // Deferred, because the coordinator is still handling the current input.
+    // Defer this call, because the coordinator is still handling the current input.
     if (leader === 'gone') return this.options.scheduler.defer(() => this.done(item))
     if (leader === 'none') return this.strand(item)
     this.destination(leader).waiting.push(item)

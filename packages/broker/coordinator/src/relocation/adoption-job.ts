@@ -8,9 +8,9 @@ const RETRY_MS_MIN = 20
 /** The maximum backoff when requests are waiting for the result. */
 const URGENT_RETRY_MS_MAX = 500
 const RETRY_MS_MAX = 10_000
-/** How long requests wait for a response from the partition that Kafka used. They then proceed without its state. */
+/** How long requests wait for the source partition to respond. After that, they proceed without its state. */
 const LOADING_MS_MAX = 30_000
-/** A warning is logged after this many failed attempts, which take about two minutes. */
+/** A warning is logged after this many failed attempts. That takes about two minutes. */
 const ATTEMPTS_BEFORE_WARNING = 70
 const LOGGED_KEYS_MAX = 100
 
@@ -26,16 +26,16 @@ interface AdoptionJobOptions<Record> extends RelocationOptions<Record> {
 
 type Entry = MisplacedStateResponse['entries'][number]
 
-/** Copies a partition's misplaced state from the partition that Kafka used. The job ends when leadership is lost. */
+/** Copies misplaced state from the partition where Kafka stored it. The job ends if this broker loses leadership. */
 export class AdoptionJob<Record> {
   readonly #options: AdoptionJobOptions<Record>
   #isStopped = false
-  /** Set while the source partition has no leader or brokers need an upgrade. Only a metadata update clears it. */
+  /** Set while the source partition has no leader or some brokers need an upgrade. Cleared by a metadata update. */
   #blocked: 'offline' | 'earlier version' | undefined
   #timer: Timer | undefined
   #retryMs = RETRY_MS_MIN
   #failureCount = 0
-  /** When requests will stop waiting, or undefined if they do not wait. Only migrated brokers make requests wait. */
+  /** The time at which requests stop waiting, or undefined if they do not wait. Set only on migrated brokers. */
   #loadingUntilMs: number | undefined
   #awaited: ReadonlySet<string> = new Set()
   #releases: readonly Release[] = []
@@ -121,7 +121,7 @@ export class AdoptionJob<Record> {
     if (this.#isStopped) return false
     if (entries.length === 0) return this.#finish()
     if (writesMarkers && leaderEpoch < response.leaderEpoch) {
-      // The new epoch causes a reload of the partition, and the reload starts a new job.
+      // The new epoch causes the partition to be reloaded, which starts a new job.
       await ports.raiseLeaderEpoch(partition, response.leaderEpoch)
       return false
     }

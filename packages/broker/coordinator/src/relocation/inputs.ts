@@ -1,6 +1,6 @@
 import type { RequestId } from '../runtime/core.ts'
 
-/** The state of a key that Kafka stored in one partition but this cluster expects in another. */
+/** A key's state that Kafka stored in a different partition from the one where this cluster expects it. */
 export interface Misplaced<Record> {
   readonly key: string
   /** The records that recreate the committed state in the correct partition. */
@@ -11,7 +11,7 @@ export interface Misplaced<Record> {
   readonly isFinal: boolean
 }
 
-/** The result of offering misplaced state to the correct partition. */
+/** The result of an attempt to copy misplaced state into the correct partition. */
 export interface Adoption {
   /** Whether records were appended and committed. */
   readonly wasCopied: boolean
@@ -19,7 +19,7 @@ export interface Adoption {
   readonly isComplete: boolean
   /** True if the partition has newer state for the key. The newer state replaces the misplaced state. */
   readonly isSuperseded: boolean
-  /** True if requests must wait whenever they need the final state of the key. */
+  /** True if requests that need the key's final state must wait. */
   readonly isAwaited: boolean
 }
 
@@ -38,12 +38,12 @@ export type RelocationInput<Record> =
     }
   | { readonly type: 'adopt'; readonly requestId: RequestId<Adoption | number>; readonly misplaced: Misplaced<Record> }
   | ({ readonly type: 'release'; readonly requestId: RequestId<number> } & Release)
-  /** No state is left to adopt, so the core can stop tracking deletions. */
+  /** All misplaced state has been copied, so the core can stop tracking deletions. */
   | { readonly type: 'relocation-done' }
 
-/** Options for a core that may hold misplaced state or adopt it from another partition. */
+/** The options for a core that may hold misplaced state or take it over from another partition. */
 export interface RelocationCoreOptions {
-  /** If true, the core remembers its partition's tombstones, so that adopted state does not undo a deletion. */
+  /** If true, the core remembers its partition's tombstones, so that relocated state does not undo a deletion. */
   readonly mayAdopt?: boolean
 }
 

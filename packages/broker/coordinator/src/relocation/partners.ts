@@ -1,8 +1,9 @@
 import { partitionFor } from '../runtime/partition-for.ts'
 
 /**
- * For a negative hash, the masked value and the absolute value add up to 2^31. Partitions therefore form pairs. Kafka
- * stored each partition's misplaced keys in the other partition of the pair, which is called its partner.
+ * Returns the other partition in this partition's pair, which the code calls its partner. Partitions form pairs because
+ * a negative hash's masked value and absolute value add up to 2^31. Kafka stored each partition's misplaced keys in the
+ * other partition of the pair.
  */
 export const partnerOf = (partition: number, partitionCount: number): number => (2 ** 31 - partition) % partitionCount
 

@@ -1,6 +1,6 @@
 import type { Misplaced, Release } from './inputs.ts'
 
-/** Asks a partition's leader to delete the released state and to list the remaining misplaced state. */
+/** Asks a partition's leader to delete state that is no longer needed and to list the remaining misplaced state. */
 export interface MisplacedStateRequest {
   readonly partition: number
   readonly releases: readonly Release[]
@@ -10,7 +10,7 @@ export interface MisplacedStateResponse {
   readonly errorCode: number
   readonly leaderEpoch: number
   readonly entries: readonly Misplaced<{ readonly key: Buffer; readonly value: Buffer }>[]
-  /** True if more entries will follow once these are released. */
+  /** True if more entries will be listed once these entries have been released. */
   readonly hasMore: boolean
 }
 
@@ -24,6 +24,6 @@ export interface RelocationPorts {
   canRelocate(broker: number): boolean
   /** Sends a request to a broker. Rejects if the broker does not respond. */
   ask(broker: number, request: MisplacedStateRequest): Promise<MisplacedStateResponse>
-  /** Asks the controller to raise the leader epoch to at least this value. Only the leader may call it. It can fail. */
+  /** Asks the controller to raise the leader epoch to at least this value. Only the leader may ask. This can fail. */
   raiseLeaderEpoch(partition: number, leaderEpoch: number): Promise<void>
 }

@@ -11,21 +11,22 @@ const RESPONSE_BYTES_MAX = 4 * 1024 * 1024
 /**
  * Repairs a cluster that was migrated from Kafka at `gregor.coordinator.version` 0. In such a cluster, about half of
  * Kafka's keys are stored in the wrong partition, where requests never look for them. Each partition copies its keys
- * from the one that Kafka used (its partner), which then deletes them. Every step is idempotent, so progress is not
- * stored. If the cluster was never migrated, the partner has no such keys, and a single request is enough.
+ * from the partition where Kafka stored them (the source). The source then deletes them. Every step is idempotent, so
+ * progress is not stored. If the cluster was never migrated, the source has no such keys, and a single request is
+ * enough.
  */
 export class Relocation<Record> {
   readonly #options: RelocationOptions<Record>
   readonly #epochs = new Map<number, number>()
   readonly #jobs = new Map<number, AdoptionJob<Record>>()
-  /** Partitions whose misplaced state has all been relocated. New misplaced state never appears. */
+  /** The partitions whose misplaced state has been fully relocated. No new misplaced state can appear later. */
   readonly #done = new Set<number>()
 
   constructor(options: RelocationOptions<Record>) {
     this.#options = options
   }
 
-  /** Called before a partition is loaded. Returns whether its core may have to adopt state. */
+  /** Called before a partition is loaded. Returns true if the partition may have to take over misplaced state. */
   begin(partition: number, leaderEpoch: number): boolean {
     this.end(partition)
     this.#epochs.set(partition, leaderEpoch)
@@ -73,7 +74,7 @@ export class Relocation<Record> {
     return this.#jobs.get(partition)?.isLoading === true && this.#misplacedIn(key) !== undefined
   }
 
-  /** Whether the partition that Kafka used still holds state for this key that may change. */
+  /** True if the partition where Kafka stored this key still has state for it that may change. */
   awaits(partition: number, key: string): boolean {
     return this.#jobs.get(partition)?.awaits(key) === true
   }
@@ -83,13 +84,13 @@ export class Relocation<Record> {
     return this.#misplacedIn(key) === partition
   }
 
-  /** Whether another partition may have copied a key's state. If so, this partition must not change that state. */
+  /** True if another partition may have copied the key's state. If so, this partition must not change the state. */
   isOffered(partition: number, key: string): boolean {
     if (!this.isMisplaced(partition, key)) return false
     return this.#isAllowed(partnerOf(partition, this.#options.partitionCount()), partition)
   }
 
-  /** Handles a request from the partition that is adopting this partition's misplaced state. */
+  /** Handles a request from the partition that is taking over this partition's misplaced state. */
   async serve({ partition, releases }: MisplacedStateRequest): Promise<MisplacedStateResponse> {
     const { submit, partitionCount } = this.#options
     const count = partitionCount()
@@ -119,7 +120,7 @@ export class Relocation<Record> {
   #respond(partition: number, listed: readonly Misplaced<Record>[]): MisplacedStateResponse {
     const entries: MisplacedStateResponse['entries'][number][] = []
     let bytes = 0
-    // Process final entries first, because releasing them frees space for the other entries.
+    // List the final entries first. Once they are released, later responses have space for the other entries.
     for (const misplaced of listed.toSorted((left, right) => Number(right.isFinal) - Number(left.isFinal))) {
       if (bytes > RESPONSE_BYTES_MAX) break
       const records = misplaced.records.map((record) => {
@@ -138,7 +139,7 @@ export class Relocation<Record> {
     return placement() === 'masked' ? misplacedIn(key, partitionCount()) : undefined
   }
 
-  /** Older brokers would abort a copied transaction, so every broker that could lead must be upgraded first. */
+  /** An older broker would abort a copied transaction, so every potential leader must be upgraded first. */
   #isAllowed(target: number, source: number): boolean {
     const { relocation: ports, writesMarkers = false } = this.#options
     const [to, from] = [ports?.partition(target), ports?.partition(source)]

@@ -3,7 +3,10 @@ import { ErrorCode } from '@gregor/protocol'
 /** What an append's error code implies about the appended records. */
 type AppendOutcome = 'committed' | 'in-log' | 'refused' | 'unknown'
 
-/** Errors that apply to only one producer. Other appends that are rolled back with its batch get `dependentError`. */
+/**
+ * Errors that apply to only one producer. If other appends are rolled back along with that producer's batch, they fail
+ * with `dependentError`.
+ */
 const producerErrors: ReadonlySet<number> = new Set([
   ErrorCode.INVALID_TXN_STATE,
   ErrorCode.INVALID_PRODUCER_EPOCH,
@@ -32,7 +35,7 @@ export function dependentError(errorCode: number): number {
 
 /**
  * 'in-log' means that the leader has the records and followers may still replicate them, so the records must not be
- * rolled back. 'unknown' means that only the log can tell what happened, so the state is reloaded from the log.
+ * rolled back. 'unknown' means that the outcome can be determined only from the log, so the state is reloaded.
  */
 export function appendOutcome(errorCode: number): AppendOutcome {
   if (errorCode === ErrorCode.NONE) return 'committed'

@@ -12,13 +12,13 @@ export interface RequestInput<Type, Response> {
   readonly requestId: RequestId<Response>
 }
 
-/** The time of an input. Deadlines use the monotonic clock, and record timestamps use the wall clock. */
+/** The time at which an input is handled. Deadlines use the monotonic clock. Record timestamps use the wall clock. */
 export interface Now {
   readonly monotonicMs: number
   readonly wallMs: TimestampMs
 }
 
-/** The transaction (KIP-98) that a set of records belongs to. The records take effect when it commits. */
+/** The transaction (KIP-98) that a set of records belongs to. The records take effect when the transaction commits. */
 export interface RecordsTransaction {
   readonly producerId: number
   readonly producerEpoch: number
@@ -35,7 +35,7 @@ export interface EndTransactionMarker {
   readonly transactionVersion: number
 }
 
-/** A response that is held back until the records that it depends on are committed. */
+/** A response that is delayed until the records it depends on are committed. */
 export interface CommittedResponse {
   readonly request: RequestId<never>
   readonly response: unknown
@@ -77,7 +77,7 @@ export function complete<Record, Input, Event>(
 /** An action that a core requests from the runtime. Effects run in order after the core has returned. */
 export type Effect<Record, Input, Event> =
   | { readonly type: 'respond'; readonly request: RequestId<never>; readonly response: unknown }
-  /** Appends records atomically. They are replayed before the next input. */
+  /** Appends records atomically. The records are replayed before the next input is handled. */
   | {
       readonly type: 'append'
       readonly records: readonly Record[]
@@ -99,9 +99,9 @@ export type Effect<Record, Input, Event> =
 /**
  * The state machine of one coordinator partition. It is synchronous and uses no I/O, clock or randomness.
  *
- * Hard state must survive a failover. Only `replay` changes it, both for newly generated records and for records read
- * from the log. `handle` only returns records. Soft state (pending requests, deadlines) may be lost in a failover. It
- * changes in `handle` and when an append is complete.
+ * Hard state must survive a failover. It is changed only by `replay`, which is called both for new records and for
+ * records that are read from the log. `handle` returns records but does not apply them. Soft state (pending requests,
+ * deadlines) may be lost in a failover. It changes in `handle` and when an append completes.
  */
 export interface ShardCore<Record, Input, Event> {
   /** Holds the uncommitted changes to the hard state. The runtime commits them or rolls them back. */

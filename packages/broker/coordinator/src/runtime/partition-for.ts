@@ -10,7 +10,7 @@ export interface TopicLayout {
   readonly placement: () => KeyPlacement
 }
 
-/** Takes Java's String.hashCode of the key, removes the sign, and returns it modulo the partition count. */
+/** Computes Java's String.hashCode of the key, removes the sign, and returns the result modulo the partition count. */
 export function partitionFor(key: string, partitionCount: number, placement: KeyPlacement = 'kafka'): number {
   let hash = 0
   for (let index = 0; index < key.length; index++) hash = (Math.imul(hash, 31) + key.charCodeAt(index)) | 0

@@ -8,9 +8,9 @@ export interface AppendOptions {
 /** The internal topic in which a coordinator keeps its state. This broker leads some of its partitions. */
 export interface CoordinatorLog {
   /**
-   * Appends one record batch as leader. `done` is called once all in-sync replicas have the batch, or with a Kafka
-   * error code on failure. The log retains the buffer. A transactional batch may carry the `guard` from its
-   * verification. A marker may carry its transaction.version level.
+   * Appends one record batch as the leader. `done` is called once all in-sync replicas have the batch. If the append
+   * fails, `done` is called with a Kafka error code. The log retains the buffer. A transactional batch may include the
+   * `guard` that verification returned. A marker may include its transaction.version level.
    */
   append(
     partition: number,
@@ -25,7 +25,7 @@ export interface CoordinatorLog {
   scan(partition: number, onRecords: (records: Buffer) => void): Promise<void>
 }
 
-/** A log from which the coordinator deletes obsolete records. Neither method rejects. */
+/** A log from which the coordinator deletes obsolete records. Neither method returns a rejected promise. */
 export interface PrunableLog extends CoordinatorLog {
   /** Resolves with undefined if this broker does not lead the partition. */
   highWatermark(partition: number): Promise<number | undefined>

@@ -21,9 +21,9 @@ interface ReplayTarget<Record> {
 }
 
 /**
- * Replays the records of complete batches and returns the number of records read. A record that cannot be decoded is
- * logged and skipped, so that one bad record does not make all groups in the partition unavailable. Throws if a batch
- * is corrupt.
+ * Replays the records in all complete batches, and returns how many records were read. A record that cannot be decoded
+ * is logged and skipped, so that one bad record does not make all groups in the partition unavailable. Throws if a
+ * batch is corrupt.
  */
 export function replayBatches<Record>(records: Buffer, target: ReplayTarget<Record>): number {
   let count = 0

@@ -22,7 +22,7 @@ interface RuntimeOptions<Record, Input, Event> extends RuntimePorts {
 
 interface Leadership<Record, Input, Event> {
   readonly epoch: number
-  /** Undefined unless this broker leads the partition. Also undefined while a reload is pending. */
+  /** Set only if this broker leads the partition and no reload is pending. */
   shard: CoordinatorShard<Record, Input, Event> | undefined
   retry: Timer | undefined
   failureCount: number
@@ -62,7 +62,7 @@ export class CoordinatorRuntime<Record, Input, Event> {
     this.leaderships.get(partition)?.shard?.inject(input)
   }
 
-  /** Passes an input to every shard. A shard that is still loading gets the input afterwards. */
+  /** Passes an input to every shard. If a shard is still loading, it gets the input after it has loaded. */
   broadcast(createInput: () => Input): void {
     for (const shard of this.shards()) shard.inject(createInput())
   }

@@ -23,11 +23,11 @@ interface ShardOptions<Record, Input, Event> extends RuntimePorts {
   readonly observer: RuntimeObserver<Event>
   readonly batchBytesMax: number
   readonly queuedBytesMax: number
-  /** Called after an error that leaves the log's content uncertain. The shard is closed and must be reloaded. */
+  /** Called after an error that leaves the contents of the log unknown. The shard is closed and must be reloaded. */
   readonly onFault: (errorCode: number) => void
 }
 
-/** A request to a core, with a fallback response in case the core cannot handle it. */
+/** A request to a coordinator core, with a fallback response in case the core cannot handle the request. */
 export interface ShardRequest<Input, Response> {
   readonly input: (request: RequestId<Response>) => Input
   readonly failure: (errorCode: number) => Response
@@ -42,8 +42,8 @@ type ShardState = 'loading' | 'active' | 'closed'
 
 /**
  * Drives one partition's core while this broker leads the partition. The shard loads the core, performs its effects and
- * appends its records. Only one batch is in flight at a time, and appends requested in the meantime go into the next
- * batch. If the log rejects a batch, all later appends are rolled back too, because they depend on that batch.
+ * appends its records. Only one batch is in flight at a time. Any appends that are requested in the meantime go into
+ * the next batch. If the log rejects a batch, all later appends are rolled back too, because they depend on it.
  */
 export class CoordinatorShard<Record, Input, Event> {
   readonly core: ShardCore<Record, Input, Event>
@@ -168,7 +168,7 @@ export class CoordinatorShard<Record, Input, Event> {
       this.timers.delete(timer)
       this.inject(input)
     }
-    // After a process stall, deferring lets the broker handle queued heartbeats before it expires any sessions.
+    // After a process stall, the broker must handle queued heartbeats before it expires sessions, so defer the timer.
     const set = scheduler.after(delayMs, () => scheduler.defer(due))
     this.timers.set(timer, set)
   }
@@ -219,7 +219,7 @@ export class CoordinatorShard<Record, Input, Event> {
     }
   }
 
-  /** Waits until the end of the event-loop iteration, so that all appends requested by then go into one batch. */
+  /** Waits until the end of the event-loop iteration, so that all appends from this iteration go into one batch. */
   private flushLater(): void {
     if (this.flushDeferred || this.inFlight !== undefined) return
     this.flushDeferred = true

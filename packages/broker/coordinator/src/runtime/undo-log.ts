@@ -13,10 +13,10 @@ interface Change {
 
 /**
  * The changes to a coordinator's state that are not committed to the log yet, oldest first. A position is the number of
- * changes since the start. An append remembers the positions before and after its changes. It either commits up to the
- * end position or rolls back to the start position. (Kafka uses a SnapshotRegistry for this.)
+ * changes that have been made so far. Each append stores the positions before and after its changes. The append either
+ * commits up to the end position or rolls back to the start position. (Kafka uses a SnapshotRegistry for this.)
  *
- * Invariant: for each change in the undo log, the changed map holds exactly one previous value of the key. The map
+ * Invariant: for each change in the undo log, the affected map holds exactly one previous value of the key. The map
  * keeps these values in the same order as the changes.
  */
 export class UndoLog {
@@ -33,7 +33,7 @@ export class UndoLog {
     this.recording = true
   }
 
-  /** Records a change. Returns whether the map must keep the previous value. */
+  /** Adds a change to the undo log. Returns true if the map must keep the previous value. */
   note(map: Versioned, key: unknown): boolean {
     if (this.recording) this.changes.push({ map, key })
     return this.recording
@@ -50,7 +50,7 @@ export class UndoLog {
     this.first = position
   }
 
-  /** Undoes all changes from `position` on, newest first. */
+  /** Undoes all changes at or after `position`, newest first. */
   rollback(position: number): void {
     invariant(position >= this.first, 'only uncommitted changes can be rolled back', { position, first: this.first })
     while (this.position > position) {

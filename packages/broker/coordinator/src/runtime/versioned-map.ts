@@ -2,13 +2,13 @@ import { invariant } from '@gregor/base'
 import type { UndoLog } from './undo-log.ts'
 
 /**
- * A map that shows uncommitted values to request handlers and committed ones to clients, like Kafka's TimelineHashMap.
- * Keys without uncommitted changes use no more memory than in a plain Map.
+ * A map that shows uncommitted values to request handlers and committed values to clients, like Kafka's
+ * TimelineHashMap. A key uses extra memory only while it has uncommitted changes.
  */
 export class VersionedMap<Key, Value> {
   private readonly undoLog: UndoLog
   private readonly newest = new Map<Key, Value>()
-  /** For each key with uncommitted changes, lists the value before each change. The first is the committed value. */
+  /** For each key with uncommitted changes, holds the value before each change. The first value is committed. */
   private readonly previous = new Map<Key, (Value | undefined)[]>()
 
   constructor(undoLog: UndoLog) {

@@ -7,7 +7,7 @@ export const shareKeyName = ({ groupId, topicId, partition }: SharePartitionKey)
 /** Whether a string is a share partition key. The group id may itself contain colons. */
 export const isShareKeyName = (name: string): boolean => /.:[\w-]{22}:\d{1,10}$/s.test(name)
 
-/** The result of any call for which no state exists. */
+/** The result of a call when there is no state to return. */
 export function withoutState(errorCode: number, errorMessage: string | null = null): SavedState & StateSummary {
   const unknown = { leaderEpoch: -1, startOffset: -1, deliveryCompleteCount: -1 }
   return { errorCode, errorMessage, stateEpoch: 0, ...unknown, stateBatches: [] }

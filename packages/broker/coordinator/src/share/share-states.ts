@@ -9,7 +9,7 @@ export interface SharePartitionKey {
 /** The record states that are persisted. Locks are not persisted, so a leader change releases them (KIP-932). */
 export const DeliveryState = { available: 0, acknowledged: 2, archiving: 3, archived: 4 } as const
 
-/** A range of offsets that share a state. A record that is in no batch is available and was never delivered. */
+/** A range of offsets with the same state. Records outside all batches are available and were never delivered. */
 export interface StateBatch {
   readonly firstOffset: number
   readonly lastOffset: number
@@ -27,7 +27,7 @@ export interface StateSummary extends StateOutcome {
   readonly stateEpoch: number
   /** The epoch of the last leader that read or wrote the state. It is -1 if no leader has used the state yet. */
   readonly leaderEpoch: number
-  /** All records below this offset are complete. It is -1 until the leader sets it based on share.auto.offset.reset. */
+  /** All records below this offset are complete. -1 until the leader sets it based on share.auto.offset.reset. */
   readonly startOffset: number
   /** The number of completed records at or after the start offset (KIP-1226), or -1 if unknown. */
   readonly deliveryCompleteCount: number
@@ -39,9 +39,9 @@ export interface SavedState extends StateOutcome, Pick<StateSummary, 'stateEpoch
 }
 
 /**
- * A special `deliveryCompleteCount`. A change with this value replaces the state instead of advancing it. This is
- * needed when the state refers to records that the log has lost. WriteShareGroupState has no dedicated field for the
- * purpose. Earlier versions treat such a change as stale, so they never move the state backwards.
+ * A special value of `deliveryCompleteCount`. A change with this value replaces the state instead of advancing it. This
+ * is needed when the state refers to records that the log has lost. WriteShareGroupState has no dedicated field for
+ * this. Earlier versions treat such a change as stale, so they never move the state backwards.
  */
 export const REPLACES_STATE = -2
 
@@ -51,8 +51,9 @@ export interface StateChange extends Omit<StateSummary, keyof StateOutcome> {
 }
 
 /**
- * The interface that the group coordinator and partition leaders use to call share coordinators. Calls made in one
- * event-loop iteration are batched. They are redirected if a coordinator moves. No method rejects.
+ * The interface that the group coordinator and partition leaders use to call share coordinators. Calls that are made in
+ * the same event-loop iteration are batched. Calls are redirected if a coordinator moves. The methods never return a
+ * rejected promise.
  */
 export interface ShareStates {
   /** Replaces the state. Leaders that have an older state epoch are fenced. */

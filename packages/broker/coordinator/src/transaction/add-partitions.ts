@@ -10,8 +10,8 @@ import { checkClaim } from './request-checks.ts'
 import { isPrepared, TransactionState } from './states.ts'
 
 /**
- * AddPartitionsToTxn (key 24) and AddOffsetsToTxn (key 25). Responds once the change is committed. Concurrent requests,
- * such as those from the leaders of a producer's partitions (KIP-890), are written sequentially.
+ * AddPartitionsToTxn (key 24) and AddOffsetsToTxn (key 25). Responds once the change is committed. Concurrent requests
+ * are written to the log one after another. They may come from the leaders of a producer's partitions (KIP-890).
  */
 export function addPartitions(context: TransactionContext, input: AddPartitionsInput): void {
   const { transactionalId, topics, clientVersion, requestId } = input

@@ -4,8 +4,8 @@ import type { Deadline } from './state.ts'
 
 /**
  * Returns the deadline of an ongoing transaction. The first call sets the deadline. The wall clock may jump, and the
- * previous coordinator's clock may be off by years. So if the transaction started under that coordinator, the remaining
- * time is clamped between 0 and the transaction timeout.
+ * previous coordinator's clock may be off by years. For that reason, if the transaction started under the previous
+ * coordinator, the remaining time is clamped between 0 and the transaction timeout.
  */
 export function deadlineOf(
   context: TransactionContext,

@@ -4,7 +4,7 @@ import { EPOCH_MAX, isExhausted, type TransactionMetadata, TransactionVersion } 
 import { checkClaim } from './request-checks.ts'
 import { isComplete, isPrepared, TransactionState } from './states.ts'
 
-/** An error code (NONE if the transaction has already ended as requested), or 'prepare' to store the outcome. */
+/** Either 'prepare' (store the outcome) or an error code. NONE means that the transaction already ended that way. */
 type EndDecision = { readonly errorCode: ErrorCode } | 'prepare'
 
 const reject = (errorCode: ErrorCode): EndDecision => ({ errorCode })
@@ -20,7 +20,7 @@ export function decideEnd(transaction: TransactionMetadata | undefined, input: E
   return bumpsEpochs(input.clientVersion) ? decideWithBump(transaction, input) : decideWithoutBump(transaction, input)
 }
 
-/** The producer uses one epoch for many transactions. A repeat of the last transaction's outcome changes nothing. */
+/** The producer uses one epoch for many transactions. A request that repeats the last outcome is a no-op. */
 function decideWithoutBump(transaction: TransactionMetadata, input: EndInput): EndDecision {
   const rejection = checkClaim(transaction, input)
   if (rejection !== ErrorCode.NONE) return reject(rejection)
@@ -52,8 +52,8 @@ function decideWithBump(transaction: TransactionMetadata, input: EndInput): EndD
 
 /**
  * Whether this is a retry of the request that ended the last transaction. A retry is possible only if that request
- * bumped the epoch, or replaced a producer id whose epochs were exhausted. If the transaction ended without a bump, the
- * previous epoch belongs to another producer instance, which is fenced.
+ * bumped the epoch or replaced a producer id that had run out of epochs. If the transaction ended without a bump, the
+ * previous epoch belongs to another producer instance, which has been fenced.
  */
 function repeatsLast(transaction: TransactionMetadata, { producerId, producerEpoch }: EndInput): boolean {
   if (transaction.clientVersion < TransactionVersion.v2) return false

@@ -40,9 +40,9 @@ function alreadyDecided(errorCode: ErrorCode, transaction: TransactionMetadata |
 }
 
 /**
- * Aborts a transaction and bumps the epoch to fence the producer, regardless of its protocol. If the epochs are
- * exhausted, the abort needs a new producer id. Otherwise a producer that retried its own EndTxn would get the last
- * epoch, which is reserved for fencing.
+ * Aborts a transaction and bumps the epoch to fence the producer, regardless of the producer's protocol. If the
+ * producer id has run out of epochs, the abort needs a new id. Otherwise a producer that retried its own EndTxn would
+ * get the last epoch, which is reserved for fencing.
  */
 export function prepareFencingAbort(
   context: TransactionContext,
@@ -92,14 +92,15 @@ function onPreparedStored(context: TransactionContext, transactionalId: string, 
     if (transaction !== undefined && isPrepared(transaction.state)) beginMarkers(context, transactionalId, transaction)
     return
   }
-  // A rejected record is rolled back and has no effect. A record whose outcome is unknown is written again.
+  // If the log rejected the record, it is rolled back and has no effect. If the result of the append is unknown, the
+  // record is written again.
   const transaction = transactions.get(transactionalId)
   if (transaction !== undefined && isPrepared(transaction.state)) {
     context.after(CONFIRM_MS, { type: 'confirm-timer', transactionalId })
   } else armTimeouts(context)
 }
 
-/** Appends an unconfirmed outcome again. Once the copy is committed, the original is committed too. */
+/** Appends the outcome again after an unconfirmed append. Once the copy is committed, so is the original. */
 export function confirmPrepared(context: TransactionContext, transactionalId: string): void {
   const transaction = context.state.transactions.get(transactionalId)
   if (transaction === undefined || !isPrepared(transaction.state)) return

@@ -42,7 +42,8 @@ export function complete(context: TransactionContext, task: MarkerTask): void {
     return
   }
   const newest = transactions.get(transactionalId)
-  // The completion record and later records may still be unconfirmed. Rewriting the latest record confirms them all.
+  // The completion record and later records may still be unconfirmed. Appending the latest record again confirms all of
+  // them.
   const value = newest === ending.prepared ? completed(newest, context.now.wallMs) : newest
   context.append(transactionalId, value ?? null, {
     whenComplete: (next, errorCode) => onCompletedStored(next, task, errorCode)

@@ -3,7 +3,7 @@ import type { MarkerTask } from './marker-task.ts'
 export type TransactionEvent =
   /** The outcome is committed. The caller must now write the markers and then send the 'markers-written' input. */
   | { readonly type: 'markers-due'; readonly task: MarkerTask }
-  /** A timed-out transaction needs a new producer id. The caller must supply it in the 'abort-timed-out' input. */
+  /** Aborting a timed-out transaction requires a new producer id. The caller must send it in 'abort-timed-out'. */
   | { readonly type: 'producer-id-due'; readonly transactionalId: string }
   | {
       readonly type: 'initialized'

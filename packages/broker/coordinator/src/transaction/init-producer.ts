@@ -8,8 +8,9 @@ import { created, isExhausted, NONE, restarted, type TransactionMetadata } from 
 import { isPrepared, TransactionState } from './states.ts'
 
 /**
- * InitProducerId (key 22) with a transactional id: fences the previous producer with that id. An ongoing transaction is
- * aborted first. Until that is complete, the producer gets a retriable error (CONCURRENT_TRANSACTIONS).
+ * InitProducerId (key 22) with a transactional id. Fences the previous producer with that id. If a transaction is
+ * ongoing, it is aborted first. Until the abort completes, the producer gets a retriable error
+ * (CONCURRENT_TRANSACTIONS).
  */
 export function initProducer(context: TransactionContext, input: InitInput): void {
   const { transactionalId, timeoutMs, requestId, freshProducerId } = input
@@ -41,8 +42,8 @@ export function initProducer(context: TransactionContext, input: InitInput): voi
 }
 
 /**
- * If a producer sends a producer id, it must be the current one. The previous id is also accepted if its epochs were
- * exhausted, because the producer is then retrying a request whose response was lost (KIP-360).
+ * If a producer sends a producer id, it must be the current one. The previous id is also accepted if it ran out of
+ * epochs. In that case, the producer is retrying a request whose response was lost (KIP-360).
  */
 function canContinue(transaction: TransactionMetadata, { expected }: InitInput): boolean {
   if (expected === undefined || expected.producerId === transaction.producerId) return true

@@ -2,8 +2,8 @@ import type { ProducerIdentity } from './metadata.ts'
 import type { TopicPartitions } from './partitions.ts'
 
 /**
- * The markers to write for one transaction. The core compares tasks by identity, so it never applies the result of a
- * previous core's task to a later transaction of the same producer.
+ * The markers to write for one transaction. The core compares tasks by reference. This ensures that the result of a
+ * previous core's task is never applied to a later transaction of the same producer.
  */
 export interface MarkerTask extends ProducerIdentity {
   readonly transactionalId: string

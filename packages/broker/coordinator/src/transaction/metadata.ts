@@ -7,7 +7,10 @@ export const NONE = -1
 /** The last epoch is reserved for fencing. Producers never get it. */
 export const EPOCH_MAX = 32_767
 
-/** transaction.version levels. At level 2, each transaction bumps the epoch, and brokers add partitions (KIP-890). */
+/**
+ * The levels of transaction.version. At level 2, the epoch is bumped after each transaction, and brokers add partitions
+ * to the transaction (KIP-890).
+ */
 export const TransactionVersion = { v0: 0, v1: 1, v2: 2 } as const
 export type TransactionVersion = (typeof TransactionVersion)[keyof typeof TransactionVersion]
 

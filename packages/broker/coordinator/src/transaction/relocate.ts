@@ -22,14 +22,17 @@ export function listMisplacedIds(context: TransactionContext, input: InputOf<'li
   context.respond(input.requestId, listed)
 }
 
-/** Whether the transactional id can be moved. A transaction that is ending must first complete in this partition. */
+/**
+ * Whether the transactional id can be moved. If its transaction is committing or aborting, the transaction must
+ * complete in this partition before the move.
+ */
 function isAtRest({ state: { transactions, ending } }: TransactionContext, transactionalId: string): boolean {
   const transaction = transactions.get(transactionalId)
   if (transaction === undefined || transaction !== transactions.committed(transactionalId)) return false
   return !isPrepared(transaction.state) && !ending.has(transactionalId)
 }
 
-/** Copies a transactional id that is new to this partition. Its producer can continue, even mid-transaction. */
+/** Copies a transactional id that this partition does not have yet. The producer can continue its transaction. */
 export function adoptId(context: TransactionContext, { requestId, misplaced }: InputOf<'adopt'>): void {
   const { transactions, deletedIds } = context.state
   const { key, isUndecided } = misplaced
@@ -50,7 +53,7 @@ export function adoptId(context: TransactionContext, { requestId, misplaced }: I
   armExpiry(context)
 }
 
-/** Deletes a transactional id. If a new producer instance has started, the old one's transaction is aborted first. */
+/** Deletes a transactional id. If a new producer instance has started, first aborts the old instance's transaction. */
 export function releaseId(context: TransactionContext, { requestId, key, isSuperseded }: InputOf<'release'>): void {
   if (!isAtRest(context, key)) return context.respond(requestId, ErrorCode.NONE)
   const transaction = context.state.transactions.get(key)!

@@ -11,7 +11,7 @@ export interface TransactionsState {
   readonly deadlines: Map<string, Deadline>
   /** Whether the timers for the two periodic checks are set. A timer runs only while there is something to check. */
   readonly sweeps: { timeouts: boolean; expiry: boolean }
-  /** The ids with a tombstone in the log. Undefined unless the partition may adopt ids from another partition. */
+  /** The ids that have a tombstone in the log. Set only if the partition may take over ids from another partition. */
   deletedIds: VersionedMap<string, true> | undefined
   nextTimer: number
 }
@@ -23,9 +23,9 @@ export interface Deadline {
   readonly monotonicMs: number
 }
 
-/** A transaction that is ending. Its markers or its completion record are still being written. */
+/** A transaction that is being committed or aborted. Its markers or its completion record are still being written. */
 interface Ending {
   readonly task: MarkerTask
-  /** The record that holds the outcome. It is compared by identity, because a later record may have equal values. */
+  /** The record that holds the outcome. It is compared by reference, because a later record may have equal values. */
   readonly prepared: TransactionMetadata
 }

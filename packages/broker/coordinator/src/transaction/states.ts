@@ -8,7 +8,10 @@ export const TransactionState = {
   completeAbort: 'CompleteAbort',
   /** Kafka's state for an expired transactional id. Gregor deletes the record instead, so this state is never used. */
   dead: 'Dead',
-  /** Kafka enters this state between fencing a producer and aborting. Gregor does both at once and never uses it. */
+  /**
+   * Kafka enters this state after it fences a producer and before it aborts the transaction. Gregor does both in one
+   * step, so it never uses this state.
+   */
   prepareEpochFence: 'PrepareEpochFence'
 } as const
 export type TransactionState = (typeof TransactionState)[keyof typeof TransactionState]

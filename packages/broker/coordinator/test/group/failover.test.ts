@@ -7,7 +7,7 @@ import { GroupStory, type Answer } from '../support/group-story.ts'
 import { consumerProtocol } from '../support/protocols.ts'
 import { stablePair } from '../support/stable-pair.ts'
 
-/** Creates the coordinator of another broker. It knows only what is in the log. */
+/** Creates a coordinator on another broker. The new coordinator knows only what is in the log. */
 function failOver(story: GroupStory): GroupStory {
   const log = story.log.map((record) => {
     const { key, value } = groupRecordCodec.encode(record)

@@ -4,7 +4,7 @@ import { settle, StoryClassic } from '../support/classic.ts'
 import { StoryConsumer, withTopics } from '../support/consumer.ts'
 import { GroupStory } from '../support/group-story.ts'
 
-/** The events in short form, without timestamps. */
+/** Returns the events in abbreviated form, without timestamps. */
 const reported = (story: GroupStory): string[] =>
   story.history().events.map(({ what, epoch, member, detail }) => `${epoch} ${what} ${member ?? '-'}: ${detail}`)
 

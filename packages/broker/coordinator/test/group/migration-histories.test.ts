@@ -17,7 +17,7 @@ const histories = fc.record({
   events: fc.array(step, { minLength: 20, maxLength: 80, size: 'max' })
 })
 
-/** A client of either protocol. It receives its responses once the log has committed. */
+/** A client that uses either protocol. It receives each response after the log has committed the change. */
 interface Client {
   readonly owned: readonly string[]
   isIn: boolean
@@ -83,7 +83,7 @@ function consumerClient(id: string): Client {
   }
 }
 
-/** Returns the partitions that two clients both believe they own. */
+/** Returns the partitions that are claimed by two clients at once. */
 function sharedBy(clients: readonly Client[]): string[] {
   const names = clients.flatMap(({ owned }) => [...new Set(owned)])
   return names.filter((name, index) => names.indexOf(name) !== index)

@@ -13,7 +13,7 @@ function classicGroup(options: ClassicOptions = {}, ...[settings]: ConstructorPa
   return { story, members }
 }
 
-/** Creates the coordinator of another broker. It knows only what is in the log. */
+/** Creates a coordinator on another broker. The new coordinator knows only what is in the log. */
 function failOver(story: GroupStory): GroupStory {
   const log = story.log.map((record) => {
     const { key, value } = groupRecordCodec.encode(record)
@@ -36,7 +36,7 @@ describe('when a consumer protocol member joins a classic group', () => {
       const generation = members[0].generation
       const joining = new StoryConsumer('new')
       expect(joining.join(story)).toMatchObject({ errorCode: ErrorCode.NONE, memberEpoch: generation + 1 })
-      // No member has revoked partitions yet, so there are none for the new member.
+      // No member has revoked partitions yet, so no partitions are available for the new member.
       expect(joining.owned).toEqual([])
       expect(story.list()).toMatchObject([{ groupType: 'consumer' }])
       settle(story, members, [joining])

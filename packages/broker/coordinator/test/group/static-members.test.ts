@@ -7,7 +7,7 @@ import { consumerProtocol } from '../support/protocols.ts'
 const leaderInstance = { groupInstanceId: 'i1' }
 const followerInstance = { groupInstanceId: 'i2' }
 
-/** Creates two static members in stable generation 2. */
+/** Creates a stable group at generation 2 with two static members. */
 function stableStaticPair(story: GroupStory): { leader: JoinGroupResponse; follower: JoinGroupResponse } {
   const first = story.join(leaderInstance).response!
   story.sync(first, { [first.memberId]: 'all' }, leaderInstance)

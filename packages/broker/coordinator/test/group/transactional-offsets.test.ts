@@ -45,7 +45,7 @@ function commit(
   return () => answer.response?.topics[0]?.partitions[0]?.errorCode
 }
 
-/** Delivers a transaction marker, by default for producer 7. */
+/** Delivers a transaction marker. The producer id defaults to 7. */
 function end(story: GroupStory, outcome: 'commit' | 'abort', producerId = 7): () => number | undefined {
   const answer = story.ask<number>((requestId) => ({
     type: 'end-transaction',

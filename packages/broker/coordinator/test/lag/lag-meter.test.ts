@@ -23,7 +23,7 @@ const group = (name: string, ...offsets: readonly number[]): GroupPositions => (
   read: () => offsets.map((offset, partition) => ({ topic: 't', partition, offset }))
 })
 
-/** Partitions 0 and 1 end at offset 10. Brokers 1 and 2 lead them. One record was written each second. */
+/** Partitions 0 and 1 are led by brokers 1 and 2, and both end at offset 10. One record was written each second. */
 function ports(requested: string[] = []): LagPorts {
   return {
     leaderOf: (_topic, partition) => (partition < 2 ? partition + 1 : undefined),

@@ -2,7 +2,8 @@ import { describe, expect, test } from '@jest/globals'
 import { partitionFor } from '../../src/runtime/partition-for.ts'
 
 describe('with 50 partitions', () => {
-  // Computed with Kafka 4.3.1's Utils.abs and with a mask. test/interop/placement.test.ts compares many more keys.
+  // The expected values were computed with Kafka 4.3.1's Utils.abs and with a bit mask. test/interop/placement.test.ts
+  // checks many more keys.
   test.each([
     ['', 0, 0],
     ['hello', 22, 22],

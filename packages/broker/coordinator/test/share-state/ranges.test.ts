@@ -5,7 +5,7 @@ import { fromSnapshot, stateBatchesOf, withUpdate } from '../../src/share/coordi
 import type { StateBatch } from '../../src/share/share-states.ts'
 import { batch, keyOf } from '../support/share-state-story.ts'
 
-/** The base is above 2^32, where bitwise arithmetic would go wrong. */
+/** The base is above 2^32, so any bitwise arithmetic would give wrong results. */
 const BASE = 2 ** 40
 
 const batches = fc.array(
@@ -20,7 +20,9 @@ const stageOf = ({ deliveryState }: StateBatch): number => [0, 0, 2, 1, 2][deliv
 const byProgress = (left: StateBatch, right: StateBatch): number =>
   stageOf(left) - stageOf(right) || left.deliveryCount - right.deliveryCount || left.deliveryState - right.deliveryState
 
-/** A reference model that computes each offset separately and merges equal neighbors. */
+/**
+ * A reference model. It computes the state of each offset separately and merges adjacent offsets with the same state.
+ */
 function model(all: readonly StateBatch[], startOffset: number): StateBatch[] {
   const expected: StateBatch[] = []
   for (let offset = startOffset; offset < BASE + 130; offset++) {

@@ -14,7 +14,10 @@ import type { Answer, GroupStory } from './group-story.ts'
 export interface ClassicOptions {
   readonly topics?: readonly string[]
   readonly instanceId?: string | null
-  /** A cooperative member revokes partitions only when it must. An eager member revokes all before each rebalance. */
+  /**
+   * A cooperative member revokes partitions only when it has to. An eager member revokes all of its partitions before
+   * each rebalance.
+   */
   readonly isCooperative?: boolean
   readonly sessionTimeoutMs?: number
 }
@@ -30,7 +33,7 @@ export class StoryClassic {
   generation = -1
   /** Partitions in the form "topic-0". */
   owned: readonly string[] = []
-  /** The error codes received, except those that are part of a normal rebalance. */
+  /** The error codes that the client received, excluding those that occur in a normal rebalance. */
   readonly errors: number[] = []
   waiting: Waiting | undefined
   private readonly options: Required<ClassicOptions>
@@ -132,7 +135,7 @@ export class StoryClassic {
     const assigned = assignedPartitions.flatMap(({ topic, partitions }) => partitions.map((p) => `${topic}-${p}`))
     const gaveUp = this.owned.some((name) => !assigned.includes(name))
     this.owned = assigned
-    // A cooperative member that has revoked partitions rejoins, so that other members can get them.
+    // A cooperative member rejoins after it revokes partitions, so that they can be assigned to other members.
     this.hasToJoin = this.options.isCooperative && gaveUp
   }
 

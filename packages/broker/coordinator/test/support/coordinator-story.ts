@@ -71,7 +71,7 @@ export class CoordinatorStory {
     for (let partition = 0; partition < PARTITIONS; partition++) this.coordinator.onLeadership(partition, false, epoch)
   }
 
-  /** Runs everything that is due and commits all appends. */
+  /** Runs all tasks that are due and commits all appends. */
   settle(): void {
     this.time.advance(0)
     while (this.log.pending.length > 0) {

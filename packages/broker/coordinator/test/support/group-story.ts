@@ -78,7 +78,7 @@ export class GroupStory {
   events: GroupEvent[] = []
   /** The core's pending tasks for the share coordinators, oldest first. */
   readonly tasks: StateTask[] = []
-  /** Appends that are not complete, oldest first. */
+  /** The appends that have not completed yet, oldest first. */
   held: HeldAppend[] = []
   private holds = false
   /** Whether a zero-delay timer was set. */
@@ -103,7 +103,7 @@ export class GroupStory {
         whyNoShareGroups: () => this.whyNoShareGroups
       }
     })
-    // Avoid reusing the ids of an earlier coordinator.
+    // Avoid reusing ids that an earlier coordinator generated.
     this.nextUuid += 1000 * log.length
     for (const record of log) {
       this.core.replay(record)
@@ -125,7 +125,7 @@ export class GroupStory {
     return this.nextRequest - 1 - this.responses.size
   }
 
-  /** Records that were committed since `from`. */
+  /** Returns the records that have been committed since `from`. */
   recordsSince(from: number): readonly GroupRecord[] {
     return this.log.slice(from)
   }
@@ -200,7 +200,10 @@ export class GroupStory {
     }))
   }
 
-  /** Joins a dynamic member as described in KIP-394. The first request has no member id. The second uses the new id. */
+  /**
+   * Adds a dynamic member as described in KIP-394. The first request has no member id. The second request uses the id
+   * from the first response.
+   */
   joinTwice(options: JoinOptions = {}, groupId = 'g'): Answer<JoinGroupResponse> {
     const { memberId } = this.join(options, groupId).response!
     return this.join({ ...options, memberId }, groupId)
@@ -299,7 +302,7 @@ export class GroupStory {
     return response?.topics[0]?.partitions[0]?.errorCode
   }
 
-  /** All offsets of a group as "topic-partition": offset. */
+  /** Returns all offsets of a group, keyed by "topic-partition". */
   offsets(groupId = 'g'): Readonly<Record<string, number>> {
     return this.#fetchOffsets(groupId, null)
   }

@@ -11,7 +11,7 @@ interface Pending {
 export class MemoryLog implements CoordinatorLog {
   /** The batches that a new leader would find, by partition. */
   readonly stored = new Map<number, Buffer[]>()
-  /** The incomplete appends, oldest first. */
+  /** The appends that have not completed yet, oldest first. */
   readonly pending: Pending[] = []
   scanError: Error | undefined
   private readonly gates: (() => void)[] = []
@@ -27,7 +27,7 @@ export class MemoryLog implements CoordinatorLog {
     for (const batch of this.stored.get(partition) ?? []) onRecords(batch)
   }
 
-  /** Makes scans wait for `releaseScans`. */
+  /** Blocks scans until `releaseScans` is called. */
   holdScans(): void {
     this.holdsScans = true
   }
@@ -49,7 +49,10 @@ export class MemoryLog implements CoordinatorLog {
     this.take().done(errorCode, -1)
   }
 
-  /** Makes the oldest append time out. The leader has it, but the other replicas have not confirmed it in time. */
+  /**
+   * Makes the oldest append time out. The leader has the records, but the other replicas do not acknowledge them in
+   * time.
+   */
   timeOut(errorCode: ErrorCode = ErrorCode.REQUEST_TIMED_OUT): void {
     const { partition, records, done } = this.take()
     this.store(partition, records)

@@ -84,7 +84,9 @@ export class ShareStateStory {
     return story
   }
 
-  /** Creates a state for partition 0 with epoch 1 and start offset 0. The leader in epoch 5 has already read it. */
+  /**
+   * Creates a state for partition 0 with epoch 1 and start offset 0. A leader with epoch 5 has already read the state.
+   */
   static async inUse(settings: Partial<ShareCoordinatorSettings> = {}): Promise<ShareStateStory> {
     const story = await ShareStateStory.leading(settings)
     await story.initialize(1, 0)

@@ -33,7 +33,7 @@ export class ShareStory extends GroupStory {
     return new ShareStory(settings, [], topics)
   }
 
-  /** Creates a successor coordinator, which loads the records by decoding their bytes. */
+  /** Creates the next coordinator, which loads the records from their encoded bytes. */
   successor(log: readonly GroupRecord[] = this.log): ShareStory {
     const read = log.map((record) => {
       const { key, value } = groupRecordCodec.encode(record)
@@ -44,7 +44,7 @@ export class ShareStory extends GroupStory {
     return next
   }
 
-  /** Sends a heartbeat with the member's last epoch, without completing any share coordinator calls. */
+  /** Sends a heartbeat with the member's last epoch. Does not complete any calls to the share coordinators. */
   askToBeat(memberId: string, request: Partial<ShareGroupHeartbeatRequest> = {}): Answer<ShareGroupHeartbeatResponse> {
     const memberEpoch = this.epochs.get(memberId) ?? 0
     return this.ask((requestId) => ({
@@ -75,7 +75,7 @@ export class ShareStory extends GroupStory {
     return this.beat(memberId, { memberEpoch: -1 })
   }
 
-  /** The partitions in a response; undefined if it has no assignment. */
+  /** Returns the partitions in a response, or undefined if the response has no assignment. */
   told(response: ShareGroupHeartbeatResponse | undefined): readonly string[] | undefined {
     return response?.assignment ? this.named(response.assignment.topicPartitions) : undefined
   }
@@ -89,7 +89,7 @@ export class ShareStory extends GroupStory {
     )
   }
 
-  /** The oldest task's calls, formatted as "t-0 at -1" or "t-0 deleted". */
+  /** The calls that the oldest task makes, formatted as "t-0 at -1" or "t-0 deleted". */
   get calls(): readonly string[] {
     return (this.tasks[0]?.calls ?? []).map(
       (call) => `${this.nameOf(call)} ${call.start === undefined ? 'deleted' : `at ${call.start.startOffset}`}`
@@ -112,7 +112,7 @@ export class ShareStory extends GroupStory {
     return answer.response!
   }
 
-  /** The content of the type 15 record. */
+  /** The contents of the group's state partition metadata record (type 15). */
   get states(): Readonly<Record<'initializing' | 'initialized' | 'deleting', readonly unknown[]>> {
     const { initializing, initialized, deleting } = this.core.state.shareGroups.get('g')!.states
     return {

@@ -1,7 +1,10 @@
 import type { JoinGroupResponse } from '@gregor/protocol/messages/join-group'
 import type { GroupStory } from './group-story.ts'
 
-/** Creates two members in stable generation 2. The first was alone in generation 1 and is still the leader. */
+/**
+ * Creates a stable group at generation 2 with two members. The first member was alone in generation 1 and is still the
+ * leader.
+ */
 export function stablePair(story: GroupStory): {
   readonly leader: JoinGroupResponse
   readonly follower: JoinGroupResponse

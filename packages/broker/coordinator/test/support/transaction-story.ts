@@ -47,10 +47,10 @@ export class TransactionStory {
   /** The transactional ids that need a new producer id before their timed-out transaction can end. */
   readonly producerIdsDue: string[] = []
   events: TransactionEvent[] = []
-  /** Appends that are not complete, oldest first. */
+  /** The appends that have not completed yet, oldest first. */
   held: HeldAppend[] = []
   producerIdsTaken = 0
-  /** The number of records in `log` that are definitely committed. The rest may or may not be. */
+  /** The number of records in `log` that are definitely committed. The rest may or may not be committed. */
   committedCount = 0
   private holds = false
   private nowMs = 0
@@ -132,7 +132,7 @@ export class TransactionStory {
     for (const { completion } of refused) this.perform(complete(completion, errorCode, this.now))
   }
 
-  /** Makes all appends time out. The leader has them, but the other replicas have not confirmed them in time. */
+  /** Makes all appends time out. The leader has the records, but the other replicas do not acknowledge them in time. */
   timeOut(): void {
     const unknown = this.held
     this.held = []

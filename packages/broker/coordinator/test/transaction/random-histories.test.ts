@@ -141,7 +141,10 @@ function transitions(log: readonly TransactionRecord[]): readonly string[] {
   return faults
 }
 
-/** The logged outcomes of transactions that ended with an epoch bump, keyed by the id and epoch before the bump. */
+/**
+ * The outcome in the log for each transaction that ended with an epoch bump. Keyed by the producer id and epoch before
+ * the bump.
+ */
 function outcomes(log: readonly TransactionRecord[]): ReadonlyMap<string, string> {
   const found = new Map<string, string>()
   for (const { value } of log) {

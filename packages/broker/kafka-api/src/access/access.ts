@@ -33,7 +33,7 @@ export interface GuardedCall<Request, ResponseInput> {
   refuse(this: void, failure: Failure, request?: Request): ResponseInput
 }
 
-/** The authorization rules of an API. Without an authorizer, nothing is checked. */
+/** The authorization rules for an API. If there is no authorizer, the rules are not checked. */
 export interface Access<Request, ResponseInput> {
   readonly needs: readonly Need[]
   /** Either responds without calling the handler, or passes the authorized part of the request to the handler. */
@@ -108,7 +108,7 @@ type ItemOf<List> = NonNullable<List> extends readonly (infer Item)[] ? Item : n
 export interface Itemized<Items, Answers> {
   readonly items: Items
   readonly answers: Answers
-  /** If set, the handler is called even when all items were rejected. It fills in the rest of the response. */
+  /** If set, the handler is called even when all items were rejected, so that it can complete the response. */
   readonly always?: true
 }
 
@@ -139,7 +139,7 @@ export function onEach<
   }
 }
 
-/** Passes the authorized items to the handler. `refuse` is called for each rejected item, so messages can differ. */
+/** Passes the authorized items to the handler. `refuse` builds a separate error for each rejected item. */
 export function splitItems<Request, ResponseInput, Items extends Lists<Request>, Answers extends Lists<ResponseInput>>(
   call: Pick<GuardedCall<Request, ResponseInput>, 'request' | 'proceed' | 'refuse'>,
   { items: itemsKey, answers: responsesKey, always }: Itemized<Items, Answers>,

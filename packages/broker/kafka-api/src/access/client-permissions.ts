@@ -8,7 +8,7 @@ import type { Permission, Permissions } from './permissions.ts'
 
 /** The maximum number of cached decisions per connection. The cache is cleared when it is full. */
 const DECISIONS_MAX = 1000
-/** While a connection keeps using a permission, the use is recorded at this interval. */
+/** How often the use of a permission is recorded while a connection keeps using it. */
 const RECORD_EVERY_MS = 60_000
 
 interface ClientPermissionsOptions {
@@ -26,7 +26,7 @@ interface CachedDecision {
 export class ClientPermissions {
   readonly rules: AclRules
   readonly principal: string
-  /** The time of the client's latest request. It is stored to avoid reading the clock for each partition. */
+  /** The time of the client's latest request. It is cached to avoid reading the clock for each partition. */
   requestedAtMs = 0
   readonly #host: string
   readonly #connection: ClientConnection
@@ -61,7 +61,9 @@ export class ClientPermissions {
     return this.may(permission, name) ? undefined : this.refusal(permission, name)
   }
 
-  /** Like `may`, but does not cache or log. Used to filter responses, which may contain thousands of names. */
+  /**
+   * Like `may`, but does not cache or log the decision. Used to filter responses, which may list thousands of names.
+   */
   has(permission: Permission, name = clusterResourceName): boolean {
     return this.#decide(permission, name).allowed
   }

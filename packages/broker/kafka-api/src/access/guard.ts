@@ -19,8 +19,8 @@ export function createAuthorizer({ config: { values }, ports, audit }: GuardOpti
 }
 
 /**
- * If there is an authorizer, wraps each client-facing API in its authorization check. Requests from other brokers go
- * directly to the handlers, so a client can never be mistaken for a broker.
+ * If there is an authorizer, wraps each client-facing API in its authorization check. Requests from other brokers take
+ * a separate path directly to the handlers, so a client can never be mistaken for a broker.
  */
 export function guarded(registry: ApiRegistry, authorizer: Authorizer | undefined, ports: AccessPorts): ApiRegistry {
   if (authorizer === undefined) return registry

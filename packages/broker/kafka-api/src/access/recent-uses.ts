@@ -9,10 +9,10 @@ export interface PermissionUse {
 }
 
 const KEPT_MS = 3_600_000
-/** Clients choose the resource names, so the limit applies to the total length of the names. */
+/** The limit applies to the total length of the resource names, because clients can choose arbitrarily long names. */
 const CHARACTERS_MAX = 1 << 20
 
-/** The permissions used in the last hour. They show which clients would be affected by removing an ACL or a user. */
+/** The permissions that were used in the last hour. They show which clients depend on an ACL or a user. */
 export class RecentUses {
   /** Ordered from least to most recently used. */
   readonly #uses = new Map<string, PermissionUse>()

@@ -26,7 +26,7 @@ export function topicRefusal(
   return client.may(permission, name) ? undefined : client.refusal(permission, reference.id)
 }
 
-/** If the client requested its authorized operations, removes those that it may not perform (KIP-430). */
+/** If the client requested its authorized operations, removes the operations that it may not perform (KIP-430). */
 export function withTopicOperations<
   Described extends {
     readonly name?: string | null | undefined

@@ -3,7 +3,7 @@ import { errorInfo, ErrorCode } from '@gregor/protocol'
 import { LogLimiter } from '../network/log-limiter.ts'
 import type { ClientConnection } from '../requests/request-context.ts'
 
-/** Audit lines use this logger name so that they can be filtered and forwarded. Its level is set in the usual way. */
+/** Audit lines use this logger so that they can be filtered and forwarded. Its level is set like any other logger's. */
 const loggerName = 'gregor.audit'
 
 /** The maximum number of distinct changes logged per second. */
@@ -33,7 +33,7 @@ export function actor({ principal, remoteAddress: address, remotePort: port, lis
   return { principal, address, port, listener }
 }
 
-/** Logs denials and cluster changes in the same format. A repeated request is logged only once per second. */
+/** Logs denied requests and cluster changes in a common format. A repeated request is logged only once per second. */
 export class AuditLog {
   readonly #refusals: LogLimiter
   readonly #changes: LogLimiter
@@ -65,7 +65,7 @@ export class AuditLog {
     const { principal, operation, resource, details = '' } = act
     const done = errorCode === ErrorCode.NONE
     const outcome = done ? 'done' : errorInfo(errorCode).name
-    // The rate limit for failed changes is per operation, not per resource, so a looping client cannot flood the log.
+    // Failed changes are rate-limited per operation, not per resource, so a client in a loop cannot flood the log.
     const kind = done ? `${principal} ${operation} ${resource} ${details}` : `${principal} ${operation} ${outcome}`
     this.#changes.info(kind, { ...act, outcome }, `${operation} of ${resource} by ${principal}: ${outcome}`)
   }

@@ -22,12 +22,12 @@ interface Line {
   readonly value: Buffer
 }
 
-/** Lines that arrive within this time are written together. */
+/** Lines that are logged within this interval are written together. */
 const DELAY_MS = 200
-/** The batch size limit. It is about half of a topic's default limit. */
+/** The batch size limit. It is about half of the default limit for a topic. */
 const BATCH_BYTES_MAX = 500_000
 const RETRY_MS = 1000
-/** The queue holds at most this many lines. The oldest lines are then dropped, but they remain in the log. */
+/** The queue's capacity. When the queue is full, the oldest lines are dropped. They remain in the broker's log. */
 const LINES_MAX = 10_000
 const asBroker = { connection: brokerConnection, clientId: 'audit' }
 
@@ -53,7 +53,7 @@ export class AuditTopic {
     this.#sendLater(DELAY_MS)
   }
 
-  /** Writes the queued lines. A failed write is not retried. */
+  /** Writes any queued lines. If the write fails, it is not retried. */
   async close(): Promise<void> {
     this.#timer?.cancel()
     await this.#sending

@@ -40,7 +40,7 @@ function changes<Request, RequestInput, Response, ResponseInput>(
   return [key, describe as Describe]
 }
 
-/** Maps each admin API key to a function that describes what a request changes. */
+/** For each admin API key, a function that describes the changes that a request makes. */
 export const describedChanges: ReadonlyMap<number, Describe> = new Map([
   changes(CreateTopicsApi, (_, { topics }) => topics.map(ofTopic)),
   changes(DeleteTopicsApi, (_, { responses }) =>
@@ -167,7 +167,7 @@ interface ConfigResource {
 
 type ChangedResource = ConfigResource & { readonly configs: readonly { readonly name: string }[] }
 
-/** Includes the config names but not their values. */
+/** Describes config changes. The description includes the config names but not their values. */
 function ofConfigs(
   { resources }: { readonly resources: readonly ChangedResource[] },
   { responses }: { readonly responses: readonly (ConfigResource & Failable)[] }

@@ -33,7 +33,7 @@ export function oauthBearerMechanism(options: {
     lifetimeMs,
     begin: () => logIn,
     async start(readUrl) {
-      // Loaded lazily, because it pulls in a library that other mechanisms do not need.
+      // Load this module lazily, because it imports a library that other mechanisms do not need.
       const { TokenChecker } = await import('./token-checker.ts')
       checker = new TokenChecker({ ...options, settings, readUrl })
       checker.start()

@@ -5,7 +5,7 @@ import { otherIdentity, refused, type SaslMechanism, type SaslStep, wrongCredent
 export function plainMechanism(options: {
   readonly accounts: ReadonlyMap<string, string>
   readonly lifetimeMs: number
-  /** A random key. Passwords are compared by keyed digest, so timing reveals neither their length nor their content. */
+  /** A random key. Passwords are compared by HMAC digest, so timing does not reveal their length or content. */
   readonly key: Uint8Array
 }): SaslMechanism {
   const { key, lifetimeMs } = options

@@ -16,7 +16,7 @@ export interface ProviderKeysOptions {
   readonly logger: Logger
 }
 
-/** The public keys that verify a provider's tokens. The keys are reloaded periodically, as providers rotate them. */
+/** The public keys for verifying a provider's tokens. They are reloaded periodically, because providers rotate them. */
 export class ProviderKeys {
   readonly #options: ProviderKeysOptions
   readonly #stopped = new AbortController()

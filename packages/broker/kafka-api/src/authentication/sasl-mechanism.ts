@@ -15,9 +15,9 @@ export type SaslStep =
     }
   | {
       readonly type: 'refused'
-      /** The reason sent to the client. It is the same for an unknown user and a wrong password. */
+      /** The reason that is sent to the client. An unknown user and a wrong password produce the same reason. */
       readonly why: string
-      /** The user name that the client sent, for the log. */
+      /** The user name that the client sent. It is used for logging. */
       readonly user: string | undefined
     }
 
@@ -29,7 +29,7 @@ export type ReadUrl = (
   url: URL,
   options: {
     readonly signal: AbortSignal
-    /** Kafka's `ssl.*` keys, which can configure trusted certificates other than the defaults. */
+    /** Kafka's `ssl.*` configs. They can specify trusted certificates other than the defaults. */
     readonly tls: Readonly<Record<string, string>>
   }
 ) => Promise<string>

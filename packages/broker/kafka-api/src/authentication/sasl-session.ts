@@ -24,14 +24,14 @@ export interface Login {
   readonly watchRevocation: WatchRevocation | undefined
 }
 
-/** The client's last step, which determines what it may send next. */
+/** The last login step that the client completed. It determines what the client may send next. */
 type Step =
   | { readonly at: 'beginning'; readonly refusedMechanisms: number }
   | {
       readonly at: 'exchange'
       readonly mechanism: SaslMechanism
       readonly respond: SaslExchange
-      /** After SaslHandshake v0, tokens are sent raw instead of inside a request. */
+      /** True after SaslHandshake v0. In that case, tokens are sent as raw bytes rather than inside a request. */
       readonly raw: boolean
     }
   | { readonly at: 'authenticated' }
@@ -65,7 +65,7 @@ export class SaslSession {
     return this.#login?.principal ?? anonymousPrincipal
   }
 
-  /** The identity that the client claimed in its rejected login. */
+  /** The identity that the client claimed when its login was rejected. */
   get refusedPrincipal(): string {
     return this.#refusedUser === undefined ? this.principal : `User:${this.#refusedUser.slice(0, NAME_LENGTH_MAX)}`
   }
@@ -99,7 +99,7 @@ export class SaslSession {
       return outOfOrder
     }
     if (mechanism === undefined) {
-      // One more attempt is allowed, because some clients try their next mechanism after a rejection.
+      // Allow one more attempt, because some clients try their next mechanism after a rejection.
       const before = step.at === 'beginning' ? step.refusedMechanisms : 0
       if (before > 0) this.#end(`tried to log in with ${quoted(name)}; this listener supports ${mechanisms.join(', ')}`)
       else this.#step = { at: 'beginning', refusedMechanisms: before + 1 }

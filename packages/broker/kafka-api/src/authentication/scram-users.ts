@@ -12,10 +12,10 @@ import {
 import type { MetadataSource } from '../ports.ts'
 import { Revocations, type WatchRevocation } from './revocations.ts'
 
-/** The SCRAM users in the metadata that this broker has applied. */
+/** The SCRAM users, according to this broker's metadata. */
 export class ScramUsers {
   readonly #metadata: MetadataSource
-  /** Used until the cluster has a secret. Brokers may use different values, because no client can log in yet. */
+  /** Used until the cluster has a secret. The value may differ between brokers, because no client can log in yet. */
   readonly #ownSecret: Uint8Array
   readonly #revocations = new Revocations()
   /** The iteration counts of all credentials, by mechanism. Cleared when credentials change. */
@@ -36,8 +36,8 @@ export class ScramUsers {
   }
 
   /**
-   * Returns a fake credential for a user that does not exist. Its salt and iteration count look like those of real
-   * users. They are also the same on all brokers. Otherwise anyone could discover which users exist.
+   * Returns a fake credential for a user that does not exist. The salt and iteration count look real and are the same
+   * on all brokers. Otherwise anyone could discover which users exist.
    */
   decoy(user: string, mechanism: ScramMechanism): ScramCredential {
     const secret = scramSecret(this.#metadata.image) ?? this.#ownSecret
@@ -54,14 +54,14 @@ export class ScramUsers {
 
   /**
    * Watches for the removal of the user's current credential. A password change does not count as a removal. As in
-   * Kafka, connections stay open after a password change, so that clients can switch one at a time.
+   * Kafka, connections stay open after a password change, so that clients can move to the new password one at a time.
    */
   removalOf(user: string, mechanism: ScramMechanism): WatchRevocation {
     const current = () => scramCredential(this.#metadata.image, user, mechanism)
     const accountId = current()?.accountId
     return this.#revocations.watcher(user, () => {
       const credential = current()
-      // A controller running an earlier version drops the account id when it changes a password.
+      // If the controller runs an earlier version, it drops the account id when it changes a password.
       return credential === undefined || (credential.accountId !== undefined && credential.accountId !== accountId)
     })
   }

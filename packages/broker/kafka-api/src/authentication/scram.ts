@@ -17,7 +17,7 @@ export interface ScramExchangeOptions {
   /** The server's part of the nonce: printable, without commas, and new for each exchange. */
   readonly nonce: string
   readonly credentialOf: (user: string) => ScramCredential | undefined
-  /** Watches the credential that `credentialOf` currently returns. */
+  /** Watches for the removal of the credential that `credentialOf` currently returns. */
   readonly removalOf?: (user: string) => WatchRevocation
   /** Finds a delegation token by id. Undefined if delegation tokens are disabled. */
   readonly tokenOf?: ((id: string) => Promise<TokenLogin | undefined>) | undefined

@@ -14,7 +14,7 @@ export interface TokenRefusal {
   readonly user: string | undefined
 }
 
-/** Only asymmetric algorithms are allowed. With HS256, the provider's public key would suffice to forge a token. */
+/** Only asymmetric algorithms are allowed. With HS256, anyone who had the provider's public key could forge a token. */
 const algorithms = ['RS', 'PS', 'ES'].flatMap((kind) => [256, 384, 512].map((bits) => `${kind}${bits}`))
 algorithms.push('EdDSA', 'Ed25519')
 
@@ -84,7 +84,7 @@ export class TokenChecker {
     return typeof name === 'string' && name.trim() !== '' ? name.trim() : undefined
   }
 
-  /** Explains a rejection to the client. The expected claims are revealed only if the provider signed the token. */
+  /** Tells the client why its token was rejected. Reveals the expected claims only if the provider signed the token. */
   #explain(token: string, error: unknown, nowMs: number): string {
     const { keysUrl, issuer, audiences } = this.#settings
     if (error instanceof errors.JWTExpired) {

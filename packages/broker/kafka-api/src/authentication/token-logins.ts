@@ -12,7 +12,7 @@ import {
 import type { MetadataSource } from '../ports.ts'
 import { Revocations, type WatchRevocation } from './revocations.ts'
 
-/** The user that a delegation token represents, plus the credential that the token's holder needs to log in. */
+/** The user that a delegation token represents, and the credential that is used to log in with the token. */
 export interface TokenLogin {
   readonly user: string
   readonly credential: ScramCredential
@@ -31,7 +31,7 @@ interface Options {
 /** Handles delegation token logins. The token id is the user name, and the token's HMAC is the password (KIP-48). */
 export class TokenLogins {
   readonly #options: Options
-  /** Cached credentials by mechanism and token id, because deriving one takes milliseconds. */
+  /** The credentials by mechanism and token id. They are cached because deriving one takes milliseconds. */
   readonly #credentials = new Map<string, Promise<ScramCredential>>()
   readonly #revocations = new Revocations()
 

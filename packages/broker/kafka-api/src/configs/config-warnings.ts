@@ -7,7 +7,7 @@ interface ConfigResponse {
   readonly errorMessage: string | null
 }
 
-/** Logs a warning for each config that was accepted but has no effect. Few clients display these warnings. */
+/** Logs a warning for each config that was accepted but has no effect, because few clients display such warnings. */
 export function withConfigWarnings<Response extends ConfigResponse>(
   logger: Logger,
   responses: readonly Response[],

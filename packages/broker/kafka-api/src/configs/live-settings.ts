@@ -19,7 +19,7 @@ interface Options {
 export const liveSettings = ({ nodeId, config, metadata }: Options): (() => BrokerConfigValues) =>
   live(metadata, (image) => brokerValues(image, nodeId, config))
 
-/** The settings that are overridden for one listener. All other keys are absent. */
+/** Returns only the settings that are overridden for one listener. */
 export const liveListenerSettings = (
   { nodeId, config, metadata }: Options,
   listener: string

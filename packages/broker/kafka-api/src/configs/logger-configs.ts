@@ -52,7 +52,7 @@ function problemOf(
   )
 }
 
-/** A broker can only change its own loggers' levels. */
+/** A broker can change the levels of its own loggers only. */
 export function loggerResourceProblem(nodeId: BrokerId, resourceName: string): Failure | undefined {
   if (resourceName === String(nodeId)) return undefined
   return failure(

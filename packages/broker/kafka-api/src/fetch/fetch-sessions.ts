@@ -45,7 +45,7 @@ export interface FetchContext {
 
 interface SessionResponse {
   readonly sessionId: number
-  /** Indexes into the context's list of partitions. */
+  /** The indexes of the included partitions in the context's partition list. */
   readonly included: readonly number[]
 }
 
@@ -58,12 +58,12 @@ const INITIAL_EPOCH = 0
 /** A session is not evicted in favor of a new one until it has been idle for this long. */
 const EVICTION_IDLE_MS = 120_000
 
-/** The maximum number of partitions per session. A client that fetches more gets no session. */
+/** The maximum number of partitions per session. No session is created for a client that fetches more partitions. */
 const SESSION_PARTITIONS_MAX = 100_000
 
 const NO_SESSION = 0
 
-/** Holds up to `slots` incremental fetch sessions (KIP-227), and evicts the least recently used first. */
+/** Holds up to `slots` incremental fetch sessions (KIP-227). The least recently used session is evicted first. */
 export class FetchSessionCache {
   private readonly slots: number
   /** Ordered from least to most recently used. */
@@ -137,7 +137,7 @@ export class FetchSessionCache {
     return {
       partitions,
       finish: (outcomes) => {
-        // A later request in the same session overtook this one. The session now reflects the later response.
+        // A later request in the same session completed first. The session state now reflects that request's response.
         if (session.epoch !== epoch) return err(ErrorCode.INVALID_FETCH_SESSION_EPOCH)
         const all = partitions.map((_partition, index) => index)
         const included = all.filter((index) => session.respond(partitions[index]!, outcomes[index]!))
@@ -176,7 +176,7 @@ export class FetchSessionCache {
   }
 }
 
-/** A partition in a session, with the offsets last sent to the client. */
+/** A partition in a session, with the offsets that were last sent to the client. */
 interface CachedPartition {
   requested: FetchPartition
   highWatermark: number
@@ -200,7 +200,7 @@ class FetchSession {
   /** The epoch that the next request must have. */
   epoch = 1
   lastUsedMs: number
-  /** Partitions are read in this order. A partition that returned data moves to the end, so that none starves. */
+  /** Partitions are read in this order. A partition moves to the end after it returns data, to prevent starvation. */
   private readonly cached = new Map<string, CachedPartition>()
 
   constructor(options: { id: number; usesTopicIds: boolean; principal: string; nowMs: number }) {
@@ -231,7 +231,7 @@ class FetchSession {
     for (const partition of partitions) this.cached.delete(keyOf(partition))
   }
 
-  /** Returns whether the response must include the partition, and records what is sent to the client. */
+  /** Returns true if the response must include the partition. Also remembers what is sent to the client. */
   respond(requested: FetchPartition, outcome: PartitionOutcome): boolean {
     const key = keyOf(requested)
     const partition = this.cached.get(key)

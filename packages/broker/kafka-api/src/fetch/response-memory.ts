@@ -53,7 +53,7 @@ export class ResponseMemory implements FetchMemory {
     this.#memory.recordsRead(bytes)
   }
 
-  /** Cancels any wait without calling its callback, because the response is no longer needed. */
+  /** Cancels any pending wait without invoking the callback, because the response is no longer needed. */
   close(): void {
     this.#timer?.cancel()
     this.#giveUp?.()

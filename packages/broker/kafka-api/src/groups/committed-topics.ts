@@ -35,7 +35,7 @@ interface Naming {
   readonly byId: boolean
 }
 
-/** A topic that was just created through another broker should reach this broker's metadata within this time. */
+/** If a topic was just created through another broker, it should appear in this broker's metadata within this time. */
 const METADATA_WAIT_MS = 250
 
 /** Like `resolveCommittedTopics`, but waits briefly for newer metadata if something is unknown. */

@@ -109,7 +109,7 @@ export const produceHandler = serve(ProduceApi, (ports: Ports) => {
   }
 })
 
-/** One partition of the request. It has either an immediate error or the index of its entry in the append. */
+/** One partition in the request. It holds either an error or the index of its entry in the append. */
 interface Target {
   readonly index: number
   readonly topicName: string | undefined
@@ -163,7 +163,7 @@ interface ProduceCall {
   readonly version: number
 }
 
-/** Checks schemas first, because nothing may delay the append once the transaction coordinator has verified a batch. */
+/** Validates schemas first, because a batch must be appended as soon as the transaction coordinator verifies it. */
 async function verifyWithSchemas(ports: Ports, plan: Plan, requested: ProduceCall): Promise<VerifiedEntries> {
   const refused = await checkSchemaEntries(ports, plan.entries, plan.demanding)
   const transactional = plan.transactional.filter(({ entry }) => !refused.has(entry))

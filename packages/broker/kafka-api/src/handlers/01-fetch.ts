@@ -193,7 +193,7 @@ function read(call: Call): Promise<FetchResponseInput | undefined> {
   })
 }
 
-/** Returns the client's options for reading from followers, or undefined if it reads only from leaders. */
+/** Returns the client's options for reading from followers, or undefined if the client reads only from leaders. */
 function followerReads({ ports, request, context }: Call): FollowerReads | undefined {
   const settings = ports.settings()
   if (context.apiVersion < RACK_VERSION || !selectsByRack(settings)) return undefined
@@ -206,7 +206,10 @@ function followerReads({ ports, request, context }: Call): FollowerReads | undef
 /** Used if the client specifies no rack or is in the same rack as this broker. */
 const NO_PREFERRED_REPLICAS: FollowerReads = { isNear: () => false }
 
-/** Reads local replicas for kafka-replica-verification. Delays an empty response by maxWaitMs to limit polling. */
+/**
+ * Reads from local replicas for the kafka-replica-verification tool. An empty response is delayed by maxWaitMs so that
+ * the tool does not poll in a tight loop.
+ */
 async function compare(call: Call): Promise<FetchResponseInput> {
   const { ports, request, plan } = call
   const bytesMax = Math.min(request.maxBytes, COMPARED_BYTES_MAX)
@@ -217,7 +220,7 @@ async function compare(call: Call): Promise<FetchResponseInput> {
   return respond(call, outcomes)
 }
 
-/** The source of a partition's result: either one of the fetched entries, or an error found before fetching. */
+/** Where a partition's result comes from: a fetched entry, or an error that was found before the fetch. */
 interface PlannedPartition {
   /** The index of the fetched entry, or -1 if the partition is not being fetched. */
   readonly entry: number
@@ -323,7 +326,7 @@ function groupByTopic(
     const requested = partitions[index]!
     let topic = topics.get(requested.topic)
     if (topic === undefined) {
-      // The request version determines which of the two fields is encoded.
+      // Only one of these two fields is encoded, depending on the request version.
       topic = { topic: requested.topic, topicId: requested.topic, partitions: [] }
       topics.set(requested.topic, topic)
     }

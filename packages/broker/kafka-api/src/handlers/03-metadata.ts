@@ -72,8 +72,8 @@ export const metadataHandler = serve(MetadataApi, (ports: Ports) => ({
     const { errorCode } = failure
     const topics = (request.topics ?? []).map((topic) => failedTopic(topic, { errorCode, version }))
     if (errorCode !== ErrorCode.ILLEGAL_SASL_STATE) return { brokers: [], topics, errorCode }
-    // The client has not logged in. An empty topic list would make it believe that there are no topics. It would also
-    // ignore a response that lists no brokers.
+    // The client has not logged in. If we returned an empty topic list, the client would conclude that there are no
+    // topics. The client would also ignore a response that lists no brokers.
     if (asksForAll(request, version)) throw new CloseConnection('sent Metadata without logging in')
     const brokers = aliveEndpoints(ports.metadata.image, connection.listener)
     return { brokers: brokers.filter(({ nodeId }) => nodeId === ports.nodeId), topics, errorCode }
@@ -108,7 +108,7 @@ async function settleLeaders(ports: Ports, request: MetadataRequest, context: Re
   await ports.startingBrokers.awaitLeaders(requested)
   if (asksForAll(request, context.apiVersion) && !ports.unreachableBrokers.any) return
   await ports.unreachableBrokers.awaitDecision(new Set(requested().map(({ leader }) => leader)))
-  // In the meantime, the controller may have removed a leader whose broker is restarting.
+  // While we waited, the controller may have removed a leader whose broker is restarting.
   await ports.startingBrokers.awaitLeaders(requested)
 }
 

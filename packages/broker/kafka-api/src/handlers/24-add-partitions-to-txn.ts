@@ -18,7 +18,7 @@ type Ports = PortsOf<'metadata' | 'transactions'>
 
 /** From this version on, the request is sent by brokers and can contain several transactions. */
 export const BATCHED_VERSION = 4
-/** From this version on, leaders send the request on behalf of producers (KIP-890, part 2). */
+/** Starting with this version, partition leaders send the request on behalf of producers (KIP-890, part 2). */
 const IMPLICIT_VERSION = 5
 const FENCED_VERSION = 2
 

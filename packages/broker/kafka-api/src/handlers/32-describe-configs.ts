@@ -86,7 +86,7 @@ type Found =
   | {
       readonly entries: () => readonly ConfigEntry[]
       readonly changeable: Changeable
-      /** The resource's own overrides; everything else is the same for all resources of the type. */
+      /** The configs that this resource overrides. All others are the same for every resource of this type. */
       readonly overrides?: ReadonlyMap<string, string>
     }
 /** Whether a key can be changed without a restart. */

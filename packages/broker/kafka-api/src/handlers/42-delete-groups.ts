@@ -7,7 +7,7 @@ import type { PortsOf } from '../requests/handler-ports.ts'
  * DeleteGroups: v0-3
  *
  * Behavior:
- * - Deletes empty groups and their offsets. For a share group, its state on the share coordinators is deleted too.
+ * - Deletes empty groups and their offsets. Deleting a share group also deletes its state on the share coordinators.
  *
  * Version notes:
  * - v3: an error message for each group

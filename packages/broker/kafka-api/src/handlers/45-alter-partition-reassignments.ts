@@ -16,8 +16,8 @@ type Ports = ForwardPorts & PortsOf<'metadata'>
  *
  * Behavior:
  * - The active controller handles each partition independently (KIP-455). The response is sent once all brokers know
- *   about the move. The records are copied afterwards.
- * - A null replica list cancels a move.
+ *   about the reassignment. The records are copied afterwards.
+ * - A null replica list cancels a reassignment.
  *
  * Version notes:
  * - v1: whether the replication factor may change (KIP-860)
@@ -59,7 +59,7 @@ function reassign(
   )
 }
 
-/** Handles a retry after a controller change. The earlier attempt may already have canceled the move. */
+/** Handles a retry after a controller change. The earlier attempt may already have canceled the reassignment. */
 function afterEarlierAttempt(
   response: AlterPartitionReassignmentsResponse,
   before: ReadonlySet<string>

@@ -13,8 +13,8 @@ import type { PortsOf } from '../requests/handler-ports.ts'
  * ListPartitionReassignments: v0
  *
  * Behavior:
- * - Lists the partitions that are being reassigned, for all topics or the requested ones (KIP-455). Topics that do not
- *   exist cause no error, as in Kafka.
+ * - Lists the partitions that are being reassigned, for all topics or the requested ones (KIP-455). As in Kafka, it is
+ *   not an error to request a topic that does not exist.
  */
 export const listPartitionReassignmentsHandler = serve(
   ListPartitionReassignmentsApi,

@@ -7,8 +7,8 @@ import type { PortsOf } from '../requests/handler-ports.ts'
  * ConsumerGroupHeartbeat: v0-1
  *
  * Behavior:
- * - A member of a consumer group uses this request to join, stay alive, change its subscription and leave. The
- *   coordinator assigns the partitions (KIP-848).
+ * - A member of a consumer group uses this request to join, keep its session alive, change its subscription and leave.
+ *   The coordinator assigns the partitions (KIP-848).
  *
  * Version notes:
  * - v1: members generate their ids (KIP-1082); subscription by a regular expression

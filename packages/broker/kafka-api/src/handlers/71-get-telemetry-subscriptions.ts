@@ -7,8 +7,8 @@ import { noSubscription } from '../telemetry/client-telemetry.ts'
  * GetTelemetrySubscriptions: v0
  *
  * Behavior:
- * - Returns which metrics a client must push, and how often (KIP-714), based on all matching CLIENT_METRICS configs. If
- *   the client has no instance id, the broker assigns one.
+ * - Tells a client which metrics to push and how often (KIP-714), based on all matching CLIENT_METRICS configs. If the
+ *   client has no instance id, the broker assigns one.
  * - A client that repeats the request within its interval gets THROTTLING_QUOTA_EXCEEDED, unless its last push was
  *   rejected.
  */

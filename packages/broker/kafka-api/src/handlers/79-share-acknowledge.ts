@@ -13,9 +13,9 @@ type Ports = ShareMessagePorts & PortsOf<'shares'>
  *
  * Behavior:
  * - Accepts, releases or rejects records, and responds once the share coordinator has saved the result (KIP-932).
- * - A partition's acknowledgements are applied atomically. INVALID_RECORD_STATE means that the member does not hold one
- *   of the records. Kafka does not report this for records below the start offset, but in Gregor a member always learns
- *   that it lost its lock.
+ * - A partition's acknowledgements are applied atomically. INVALID_RECORD_STATE means that at least one of the records
+ *   is not locked by the member. Kafka does not report this for records below the start offset. Gregor does, so a
+ *   member always learns that it lost its lock.
  * - COORDINATOR_NOT_AVAILABLE means that the acknowledgements were applied but not saved yet. They are saved later
  *   unless the leader changes.
  * - The request cannot open a session. It must use one that ShareFetch opened. Epoch -1 closes the session and releases

@@ -20,7 +20,7 @@ type Ports = ForwardPorts & PortsOf<'metadata'>
  */
 export const addRaftVoterHandler = serve(AddRaftVoterApi, (ports: Ports) => ({
   handle: (request, context) => {
-    // The metadata may list the node as a voter while it is still catching up and cannot vote.
+    // The metadata may list a node as a voter even though the node is still catching up and cannot vote yet.
     const wasVoter = ports.metadata.quorumStatus?.confState.voters.includes(request.voterId) === true
     // If the request is retried after a controller change, the first attempt may have added the voter.
     return forwardRequest(ports, AddRaftVoterApi, request, context, (response) =>

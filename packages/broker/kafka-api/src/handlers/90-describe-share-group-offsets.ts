@@ -6,8 +6,8 @@ import type { PortsOf } from '../requests/handler-ports.ts'
  * DescribeShareGroupOffsets: v0-1
  *
  * Behavior:
- * - Returns the start offsets of share groups. All records below a start offset have been processed. A request without
- *   a topic list gets all of a group's offsets.
+ * - Returns the start offsets of share groups. All records below a start offset have been processed. If the request has
+ *   no topic list, all of a group's offsets are returned.
  * - The start offset is -1 if the group has none yet, and also for unknown groups, topics and partitions.
  *
  * Version notes:

@@ -8,7 +8,7 @@ import type { PortsOf } from '../requests/handler-ports.ts'
  * Behavior:
  * - Deletes an empty share group's state for the given topics. If the group reads those topics again,
  *   share.auto.offset.reset applies.
- * - A topic in which the group has no state gets UNKNOWN_TOPIC_OR_PARTITION.
+ * - Returns UNKNOWN_TOPIC_OR_PARTITION for a topic if the group has no state for it.
  */
 export const deleteShareGroupOffsetsHandler = serve(DeleteShareGroupOffsetsApi, ({ groups }: PortsOf<'groups'>) => ({
   handle: (request) => groups.shareGroups.deleteOffsets(request),

@@ -225,7 +225,7 @@ export const neededAccess: ReadonlyMap<number, readonly Need[]> = new Map(
   apis.map(({ handler, access }) => [handler.api.key, access.needs])
 )
 
-/** The APIs as listed by ApiVersions and the reference pages. */
+/** The APIs as they appear in ApiVersions responses and in the reference docs. */
 export const advertisedApis: readonly AdvertisedApi[] = apis.map(({ handler: { api } }) => ({
   apiKey: api.key,
   name: api.name,

@@ -14,12 +14,13 @@ import type { ClientConnection } from '../requests/request-context.ts'
 import { RequestPipeline } from '../requests/request-pipeline.ts'
 import { sendSlicesFromFiles } from './send-slices.ts'
 
-// Captured at load time, so that a test's fake timers do not stall brokers in the same process.
+// Saved when the module loads, so that a test's fake timers do not stall brokers in the same process.
 const nextTick = process.nextTick.bind(process)
 
 /**
- * The connection is closed if its unsent responses exceed this size. Backpressure normally pauses reading much earlier.
- * Only a client that pipelines requests without reading the responses can reach this limit.
+ * The connection is closed if its unsent responses exceed this size. Backpressure normally stops the broker from
+ * reading requests much earlier. A client can reach this limit only by pipelining requests without reading the
+ * responses.
  */
 const UNSENT_BYTES_MAX = 128 * 1024 * 1024
 
@@ -42,7 +43,7 @@ export interface ClientSocketOptions {
   readonly onClosed: (socket: ClientSocket) => void
 }
 
-/** Splits incoming bytes into frames for the pipeline and writes responses. Backpressure works in both directions. */
+/** Splits incoming bytes into frames for the pipeline. Also writes responses. Both directions have backpressure. */
 export class ClientSocket {
   readonly connection: ClientConnection
   private readonly socket: Socket
@@ -53,7 +54,7 @@ export class ClientSocket {
   private readonly options: ClientSocketOptions
   private readonly authenticator: SaslAuthenticator | undefined
   private lastActiveMs: number
-  /** The last time that the socket started or finished sending a response. Used to detect clients that stop reading. */
+  /** When the socket last started or finished sending a response. Used to detect clients that have stopped reading. */
   private unsentSinceMs: number
   private firstFrame = true
   private pumping = false
@@ -85,8 +86,9 @@ export class ClientSocket {
   }
 
   /**
-   * Returns the milliseconds since the last complete request or response. Returns 0 if the client is throttled, or if a
-   * request is being served and the client is reading. A connection counts as idle while a request trickles in.
+   * Returns the milliseconds since the last complete request or response. Returns 0 if the client is throttled. Also
+   * returns 0 if a request is being served and the client is reading. A partially received request does not count as
+   * activity.
    */
   idleMs(nowMs: number): number {
     const sinceMs = Math.max(this.lastActiveMs, this.pipeline.pausedUntilMs)
@@ -94,8 +96,8 @@ export class ClientSocket {
   }
 
   /**
-   * Returns how long this connection has been holding memory that other connections are waiting for. This happens with
-   * an incomplete request or an unread response. Returns 0 if no connection is waiting.
+   * Returns how long this connection has been holding memory that other connections are waiting for. A connection holds
+   * memory while a request is incomplete or a response is unread. Returns 0 if no connection is waiting.
    */
   blockingOthersMs(nowMs: number): number {
     if (!this.memory.isBlockingOthers) return 0
@@ -152,7 +154,7 @@ export class ClientSocket {
     socket.on('data', this.onData)
     socket.on('drain', this.pump)
     socket.on('end', () => this.pipeline.abort())
-    // Resets and broken pipes are normal, and a 'close' event follows.
+    // Ignore the error. Connection resets and broken pipes are normal, and a 'close' event always follows.
     socket.on('error', () => {})
     socket.on('close', () => {
       this.pipeline.abort()

@@ -38,7 +38,7 @@ export class KafkaListener implements ClientListener {
   private readonly sockets = new Set<ClientSocket>()
   /** Undefined for a plaintext listener. */
   private readonly tls: TlsAcceptor | undefined
-  /** Connections that are delayed by max.connection.creation.rate, or held because of connection_creation_rate. */
+  /** Connections that are waiting because of max.connection.creation.rate or connection_creation_rate. */
   private readonly waiting = new Map<Socket, Timer>()
   private readonly waits: RecentWaits
   private readonly addressWaits: RecentWaits
@@ -158,7 +158,7 @@ export class KafkaListener implements ClientListener {
     else this.decideLater(socket, remoteAddress, admission)
   }
 
-  /** Nothing is read during the delay, so the client just sees a slow connection. */
+  /** The broker does not read from the socket during the delay, so the client just sees a slow connection. */
   private decideLater(socket: Socket, remoteAddress: string, { delayMs, held }: Delay): void {
     const leave = (): void => {
       this.waiting.get(socket)?.cancel()
@@ -256,7 +256,7 @@ export class KafkaListener implements ClientListener {
     })
   }
 
-  /** Closes idle connections. Also closes any that have blocked others for more than `blockingOthersMsMax`. */
+  /** Closes idle connections, and connections that have blocked others for more than `blockingOthersMsMax`. */
   private closeIdle(idleMsMax: number, blockingOthersMsMax: number): void {
     const nowMs = this.options.clock.monotonicMs()
     for (const socket of this.sockets) {

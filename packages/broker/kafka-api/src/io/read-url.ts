@@ -6,7 +6,8 @@ import { defaultBrokerConfig } from '@gregor/config'
 import { loadCertificates, tlsParameters } from '@gregor/tls'
 import type { ReadUrl } from '../authentication/sasl-mechanism.ts'
 
-// HTTP and HTTPS are loaded lazily. import() cannot be used: it fails in a bundle loaded from the compile cache.
+// The HTTP and HTTPS modules are loaded lazily. import() cannot be used, because it fails when the bundle is loaded
+// from the compile cache.
 
 /** This is shorter than the clients' request timeout. */
 const TIMEOUT_MS = 5000

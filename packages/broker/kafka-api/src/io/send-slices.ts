@@ -3,16 +3,16 @@ import type { Socket } from 'node:net'
 import { callbackify } from 'node:util'
 import { asError, bufferPool, type FileSlice, sliceOf } from '@gregor/base'
 
-/** If nothing can be sent directly, this much is copied. The write of the copy completes when the socket has space. */
+/** The number of bytes to copy if nothing can be sent directly. That write completes when the socket has space. */
 const COPIED_BYTES = 128 * 1024
 
 type Chunks = { chunk: Buffer; encoding: BufferEncoding }[]
 type Write = (chunks: readonly Buffer[]) => Promise<void>
 
 /**
- * Makes a plaintext socket replace placeholders with the file ranges that they stand for (ADR 0025). This happens below
+ * Makes a plaintext socket send file ranges in place of their placeholders (ADR 0025). The substitution happens below
  * the stream's queue, so ordering, backpressure and write callbacks work as they do for other data. If a file can no
- * longer be read, part of the response may already have been sent, so the socket is destroyed.
+ * longer be read, the socket is destroyed, because part of the response may already have been sent.
  */
 export function sendSlicesFromFiles(socket: Socket, onFailed: (error: Error) => void): void {
   const [writeOne, writeMany] = [socket._write.bind(socket), socket._writev!.bind(socket)]

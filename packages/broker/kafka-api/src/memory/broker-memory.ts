@@ -10,29 +10,35 @@ const REQUESTS_FREE_TO_RESUME = 1 / 8
 
 /** How `gregor.memory.max.bytes` is divided into budgets. All values are in bytes. */
 export interface MemoryPlan {
-  /** The total of all the fields below, plus memory that has not been garbage-collected yet. */
+  /** The sum of all the fields below, plus memory that has not been garbage-collected yet. */
   readonly buffers: number
-  /** Memory for client requests. It is reserved once a request's size is known and released on completion. */
+  /** Memory for client requests. It is reserved once a request's size is known and held until the request completes. */
   readonly requests: number
-  /** Memory for responses to clients. It is reserved before records are read and released after they are sent. */
+  /** Memory for responses to clients. It is reserved before records are read and held until they are sent. */
   readonly answers: number
   /** Memory for appended records that have not been written to their files yet. */
   readonly unwritten: number
   /**
-   * Memory that caches the newest records for consumers at the log end. The cache borrows from the `unwritten` budget
-   * and evicts records when that budget needs the memory back.
+   * The memory for caching the newest records, which serves consumers at the end of the log. The cache borrows from the
+   * `unwritten` budget and evicts records when that budget needs the memory back.
    */
   readonly recentRecords: number
   readonly indexes: number
-  /** Memory for records in flight to followers. */
+  /** The memory for records that are being sent to followers. */
   readonly replication: number
-  /** Memory for keys during compaction. It is added to the other budgets, because compaction is rare and brief. */
+  /** Memory for keys during compaction. It comes on top of the other budgets, because compaction is rare and brief. */
   readonly compaction: number
-  /** Memory for in-flight share records. It is an extra budget, because most brokers hold only a few thousand. */
+  /**
+   * The memory for in-flight share records. This budget is in addition to the others, because most brokers hold only a
+   * few thousand such records.
+   */
   readonly shareWindows: number
 }
 
-/** After a fixed process reserve, requests and responses each get 1/4, logs get 5/12 and replication gets 1/12. */
+/**
+ * Reserves a fixed amount for the process. Of the rest, requests get 1/4, responses get 1/4, logs get 5/12 and
+ * replication gets 1/12.
+ */
 export function planMemory(bytesMax: number): MemoryPlan {
   const buffers = bytesMax - PROCESS_BYTES
   const part = (twelfths: number): number => Math.floor((buffers * twelfths) / 12)

@@ -1,12 +1,15 @@
 import type { BrokerMemory } from './broker-memory.ts'
 
-/** The minimum free memory for reading a response's records. One batch must fit, even if it exceeds the fetch size. */
+/**
+ * The minimum free memory that is needed to read the records for a response. One batch must fit, even if it exceeds the
+ * fetch size.
+ */
 const READ_BYTES_MIN = 1024 * 1024
 
 /**
  * Once half of the pool is in use, a response is limited to this size plus the rest of its last batch. The operating
- * system buffers this much data even if the client does not read it. As a result, active clients are still served even
- * when stalled clients are holding memory.
+ * system buffers this much data even if the client does not read it. As a result, active clients can be served even
+ * while stalled clients are holding memory.
  */
 const SMALL_RESPONSE_BYTES = 256 * 1024
 
@@ -58,8 +61,8 @@ export class ConnectionMemory {
 
   /**
    * Reserves memory for reading the records of a response. Returns how many bytes to read, or 0 if there is not enough
-   * memory. The result is a fair share of the free memory. Its upper limit is `wantedBytes`. Its lower limit is
-   * `atLeastBytes` or 1 MiB, whichever is smaller.
+   * memory. The result is a fair share of the free memory. It is at most `wantedBytes`. It is at least `atLeastBytes`
+   * or 1 MiB, whichever is smaller.
    */
   tryRead(atLeastBytes: number, wantedBytes: number): number {
     const { answers } = this.#memory
@@ -71,7 +74,7 @@ export class ConnectionMemory {
     return short ? Math.min(fair, SMALL_RESPONSE_BYTES) : fair
   }
 
-  /** Calls `granted` with the number of bytes to read once memory is available. Returns a cancel function. */
+  /** Once memory is available, calls `granted` with the number of bytes to read. Returns a cancel function. */
   waitForRead(atLeastBytes: number, wantedBytes: number, granted: (bytes: number) => void): () => void {
     const least = leastOf(atLeastBytes, wantedBytes)
     return this.#waitFor(this.#memory.answers, least, () => {
@@ -104,7 +107,7 @@ export class ConnectionMemory {
     this.#adjustResponseBytes(change)
   }
 
-  /** Called when a response is handed to the socket. Must be followed by `responseSent`. */
+  /** Called when a response is handed to the socket. The caller must call `responseSent` later. */
   responseQueued(bytes: number): void {
     if (this.#closed) return
     const change = bytes - this.#readingBytes

@@ -3,13 +3,14 @@ import { ApiKey } from '@gregor/protocol'
 import type { FrameReader } from '../network/frame-reader.ts'
 import type { ConnectionMemory } from './connection-memory.ts'
 
-/** A non-Produce request bypasses the pool if it is at most this size and its connection is otherwise idle. */
+/** A non-Produce request of up to this size bypasses the pool if its connection is otherwise idle. */
 const SMALL_BYTES_MAX = 64 * 1024
 
 /**
  * Decides whether a connection's next request may be read. The decision is made as soon as the request's size is known.
- * A request is admitted when there is enough memory for all of it. Small requests such as Heartbeat and Metadata are
- * always admitted, one at a time. This keeps clients alive while requests that carry records are waiting.
+ * A request is admitted when there is enough memory for the entire request. Small requests such as Heartbeat and
+ * Metadata are always admitted, one at a time. This keeps clients alive while large requests with records wait for
+ * memory.
  */
 export class RequestAdmission {
   readonly #memory: ConnectionMemory

@@ -23,7 +23,7 @@ export function awaitImage(
   })
 }
 
-/** Whether a topic exists with at least `partitions` partitions, each of which has a live leader. */
+/** True if the topic exists, has at least `partitions` partitions, and every partition has a live leader. */
 export function topicServes(image: MetadataImage, name: string, partitions = 1): boolean {
   const topic = image.topicByName(name)
   if (topic === undefined || topic.partitions.length < partitions) return false

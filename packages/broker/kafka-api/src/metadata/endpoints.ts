@@ -15,7 +15,7 @@ export function endpointOf(image: MetadataImage, broker: BrokerId, listener: str
   return registration === undefined || registration.fenced ? undefined : endpointFor(registration, listener)
 }
 
-/** Returns the endpoints of all live brokers and of any brokers selected by `also`, sorted by id. */
+/** Returns the endpoints of all live brokers, sorted by id. Also includes any broker for which `also` returns true. */
 export function aliveEndpoints(
   image: MetadataImage,
   listener: string,
@@ -35,12 +35,12 @@ export function endpointFor(registration: BrokerRegistration, listener: string):
   return { nodeId: registration.id, host: endpoint.host, port: endpoint.port, rack: registration.rack ?? null }
 }
 
-/** Prefers this broker, so that the client needs no new connection. Every broker forwards to the controller. */
+/** Prefers this broker, so that the client can reuse its connection. Any broker forwards requests to the controller. */
 export function controllerFor(alive: readonly NodeEndpoint[], self: BrokerId): BrokerId {
   return alive.find(({ nodeId }) => nodeId === self)?.nodeId ?? alive[0]?.nodeId ?? NO_BROKER
 }
 
-/** Returns the distinct endpoints of the leaders hinted in a response (KIP-951). */
+/** Returns the endpoints of the leaders in a response's leader hints (KIP-951), without duplicates. */
 export function hintedEndpoints(
   image: MetadataImage,
   hints: Iterable<LeaderHint | undefined>,

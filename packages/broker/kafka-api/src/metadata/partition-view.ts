@@ -13,13 +13,13 @@ export interface PartitionView {
   readonly offlineReplicas: readonly number[]
 }
 
-/** Lists the live brokers and indicates which of them are reachable through a listener. Computed once per response. */
+/** The live brokers, and which of them are reachable through a listener. Computed once per response. */
 export interface Reachability {
   readonly alive: ReadonlySet<BrokerId>
   readonly reachable: ReadonlySet<BrokerId>
-  /** The error for a partition whose leader is alive but does not have this listener. */
+  /** The error for a partition whose leader is alive but does not have the client's listener. */
   readonly unreachableCode: number
-  /** Whether the connection to an unfenced broker was lost. Such a broker must not be reported as a leader. */
+  /** True if the connection to an unfenced broker was lost. Such a broker must not be reported as a leader. */
   readonly isUnreachable: (broker: BrokerId) => boolean
 }
 
@@ -41,7 +41,7 @@ export function reachabilityOf(
   }
 }
 
-/** Reports the leader only if the client can reach it. */
+/** Includes the partition's leader only if the client can reach it. */
 export function viewPartition(partition: PartitionImage, reachability: Reachability): PartitionView {
   const { leader, replicas } = partition
   const errorCode = leaderError(leader, reachability)

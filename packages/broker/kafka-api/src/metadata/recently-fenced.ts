@@ -2,13 +2,13 @@ import type { BrokerId, Clock } from '@gregor/base'
 import type { MetadataSource } from '../ports.ts'
 import type { ClientSoftware } from '../telemetry/client-software.ts'
 
-/** Metadata responses keep listing a fenced broker for this long. */
+/** How long a fenced broker remains in Metadata responses. */
 const LISTED_MS = 10_000
 
 /**
- * Tracks recently fenced brokers. Metadata responses keep listing them for a while. If a broker is missing from the
- * list, librdkafka (2.16) forgets the broker and any of its partitions that are moving to a new leader. librdkafka then
- * takes a second to look up the new leader.
+ * Tracks recently fenced brokers, which stay in Metadata responses for a while. If a broker is missing from the
+ * response, librdkafka (2.16) forgets the broker and any of its partitions that are moving to a new leader. librdkafka
+ * then takes a second to look up the new leader.
  */
 export class RecentlyFenced {
   readonly #clock: Clock
@@ -40,7 +40,7 @@ export class RecentlyFenced {
   }
 }
 
-/** Since version 4.4, the Java share consumer keeps fetching from a dead leader as long as that broker is listed. */
+/** Since 4.4, the Java share consumer keeps fetching from a dead leader as long as Metadata responses list it. */
 function keepsListedLeaders({ name, version }: ClientSoftware): boolean {
   const [major = 0, minor = 0] = version.split('.').map(Number)
   return name === 'apache-kafka-java' && (major > 4 || (major === 4 && minor >= 4))

@@ -4,9 +4,9 @@ import type { MetadataSource } from '../ports.ts'
 import { awaitImage } from './await-image.ts'
 
 /**
- * A broker is expected to start serving and leading partitions within this time after it registers. For a peer that was
- * running when this broker went down, the time counts from this broker's own registration. Such peers may be restarting
- * too, and on a busy machine some of them start seconds later.
+ * After a broker registers, it is expected to start serving and leading partitions within this time. If a peer was
+ * running when this broker went down, the peer's time is measured from this broker's own registration. Such peers may
+ * be restarting too. On a busy machine, some of them start seconds later.
  */
 const STARTING_MS = 5_000
 
@@ -20,14 +20,14 @@ export interface StartingBrokersPorts {
 /**
  * Tracks brokers that are expected to start serving shortly. When all brokers restart, partitions have no leader for
  * about 100 ms. A client that sees a leaderless partition may take a long time to recover. For example, librdkafka
- * fails to fetch committed offsets for 45 s. Responses that include such partitions are therefore delayed, up to a time
- * limit for each broker. A partition whose replicas are gone causes no delay.
+ * fails to fetch committed offsets for 45 s. To avoid this, responses that include such partitions are delayed, up to a
+ * time limit for each broker. A partition whose replicas are gone does not cause a delay.
  */
 export class StartingBrokers {
   readonly #ports: StartingBrokersPorts
   readonly #epochs = new Map<BrokerId, BrokerEpoch>()
   readonly #expectedUntilMs = new Map<BrokerId, number>()
-  /** The epochs of the brokers that were alive according to the metadata on disk. Undefined until it is loaded. */
+  /** The epochs of the brokers that were alive according to the metadata on disk. Undefined until that is loaded. */
   #aliveBefore: ReadonlyMap<BrokerId, BrokerEpoch> | undefined
   #loading = false
 
@@ -54,7 +54,7 @@ export class StartingBrokers {
   /** Returns false if there was nothing to wait for. */
   async #awaitMissing(partitions: () => Iterable<PartitionImage>): Promise<boolean> {
     const nowMs = this.#ports.clock.monotonicMs()
-    // Check this before looking up the partitions, because usually no broker is starting.
+    // Usually no broker is starting, so check that first and avoid looking up the partitions.
     if (Math.max(0, ...this.#expectedUntilMs.values()) <= nowMs) return false
     const leaderless = Array.from(partitions()).filter((partition) => this.#leaderExpectedUntilMs(partition) > nowMs)
     const untilMs = leaderless.reduce(
@@ -113,9 +113,9 @@ export class StartingBrokers {
   }
 
   /**
-   * Returns the deadline by which a potential leader of the partition should be serving. Returns 0 if the partition has
-   * a leader or if no such broker is expected. Looks up the partition again, because the caller's copy may be stale
-   * after a wait.
+   * Returns the time by which a broker that could lead the partition is expected to be serving. Returns 0 if the
+   * partition has a leader or if no such broker is expected. Looks up the partition again, because the caller's copy
+   * may be stale after a wait.
    */
   #leaderExpectedUntilMs({ topicId, partition }: PartitionImage): number {
     const { image } = this.#ports.metadata

@@ -10,7 +10,7 @@ import type { RequestContext } from '../requests/request-context.ts'
 import { shareGroupStateSpec } from '../share-state/state-topic.ts'
 import { awaitImage, topicServes } from './await-image.ts'
 
-/** The maximum number of topics created at once. The rest are created when the client retries. */
+/** The maximum number of topics that are created at once. The rest are created when the client retries. */
 const CREATIONS_MAX = 1000
 
 /** How long to wait for the leaders of a new topic. After that, the client has to retry. */
@@ -30,7 +30,7 @@ export interface TopicCreator {
   create(names: readonly string[], user: TopicUser): Promise<ReadonlyMap<string, number>>
 }
 
-/** Creates an internal topic if it does not exist. The caller must check the metadata to see if it was created. */
+/** Creates an internal topic if it does not exist. The caller must check the metadata to see whether this succeeded. */
 export async function ensureInternalTopic(
   { metadata, topicCreator }: { readonly metadata: MetadataSource; readonly topicCreator: TopicCreator },
   name: string,
@@ -111,7 +111,7 @@ async function createAll(
   }
 }
 
-/** Clients do not expect a quota error in a Metadata response, but they retry if the topic is unknown. */
+/** Clients do not expect a quota error in a Metadata response, but they do retry if the topic is unknown. */
 const codeForClients = (errorCode: number): number =>
   errorCode === ErrorCode.THROTTLING_QUOTA_EXCEEDED ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : errorCode
 

@@ -2,7 +2,7 @@ import { PartitionIndex, TopicId } from '@gregor/base'
 import type { MetadataImage, TopicImage } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 
-/** How a request identifies a topic: by id in the newest versions of some APIs, and otherwise by name. */
+/** Identifies a topic in a request. The newest versions of some APIs use the topic id. All others use the name. */
 export type TopicReference = { readonly id: string } | { readonly name: string }
 
 export function findTopic(image: MetadataImage, reference: TopicReference): TopicImage | undefined {

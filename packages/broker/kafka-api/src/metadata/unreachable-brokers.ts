@@ -2,8 +2,8 @@ import { type BrokerEpoch, type BrokerId, type Clock, NO_BROKER, type Scheduler 
 import type { MetadataSource } from '../ports.ts'
 
 /**
- * The maximum time that a response waits for the controller's decision. Fencing a dead broker and electing new leaders
- * takes about 50 ms, or about 300 ms if the active controller died too. The wait is worthwhile, because a client that
+ * The maximum time that a response waits for the controller's decision. It takes about 50 ms to fence a dead broker and
+ * elect new leaders, or about 300 ms if the active controller died too. The wait is worthwhile, because a client that
  * finds no leader may not retry for a second.
  */
 const DECISION_MS_MAX = 600
@@ -18,8 +18,9 @@ export interface UnreachableBrokersPorts {
   readonly clock: Clock
   readonly scheduler: Scheduler
   /**
-   * The minimum delay for a response that names other brokers. The kernel closes a dying process's connections one by
-   * one, so a client may ask for the new leader before this broker notices the failure. Defaults to 0.
+   * The minimum delay for a response that refers the client to other brokers. When a process dies, the kernel closes
+   * its connections one by one. A client may therefore ask for the new leader before this broker notices the failure.
+   * Defaults to 0.
    */
   readonly noticeMs?: number
 }
@@ -31,9 +32,9 @@ interface LostConnection {
 
 /**
  * Tracks unreachable brokers until the controller decides whether they are alive. When a leader dies, its clients
- * request metadata at the same moment that the other brokers notice the failure. If the response still named the dead
- * leader, the clients would keep using it for a second or more. Responses that involve an unreachable broker therefore
- * wait for the decision. If no decision arrives in time, they report no leader.
+ * request metadata just as the other brokers notice the failure. If the response still named the dead leader, the
+ * clients would keep trying to use it for a second or more. To avoid this, a response that involves an unreachable
+ * broker is delayed until the controller decides. If no decision arrives in time, the response reports no leader.
  */
 export class UnreachableBrokers {
   readonly #ports: UnreachableBrokersPorts
@@ -47,7 +48,10 @@ export class UnreachableBrokers {
     })
   }
 
-  /** Records a lost connection. `alive` is the controller's decision, or false if the controller does not know. */
+  /**
+   * Notes that a connection was lost. `alive` resolves to true if the controller considers the broker alive. It
+   * resolves to false if the broker is dead or the controller does not know.
+   */
   connectionLost(broker: BrokerId, alive: Promise<boolean>): void {
     const { metadata, clock } = this.#ports
     const registration = metadata.image.brokers.get(broker)

@@ -33,7 +33,7 @@ export interface ClientListenerOptions {
   readonly metrics: Metrics
   readonly quota: ListenerQuota
   readonly memory: BrokerMemory
-  /** The node's HTTP endpoint, if any. Misdirected HTTP clients are sent there. An empty host means all interfaces. */
+  /** The node's HTTP endpoint, if any. Stray HTTP clients are referred to it. An empty host means all interfaces. */
   readonly admin?: HostPort | undefined
   /** Undefined for a plaintext listener. */
   readonly tls?: ListenerTls | undefined

@@ -7,11 +7,11 @@ export type ConnectionLimits = Pick<
 
 export interface Delay {
   readonly delayMs: number
-  /** If set, the connection is closed after the delay. If it were closed sooner, the client would just reconnect. */
+  /** If set, the connection is closed after the delay. Closing it sooner would only cause the client to reconnect. */
   readonly held?: true
 }
 
-/** The decision on a new connection. It contains either the limit that was exceeded or the delay before admission. */
+/** The decision about a new connection: either the limit that it exceeded, or how long to delay it. */
 export type Admission =
   | { readonly refusedBy: keyof ConnectionLimits | 'max.connections of this listener' | 'open files' }
   | Delay
@@ -20,10 +20,10 @@ const SECOND = 1000
 
 /** Limits the rate of new connections. */
 export class CreationRate {
-  /** The time at which the connections accepted so far will no longer exceed the allowed rate. */
+  /** The time at which the average connection rate drops back to the limit, given the connections accepted so far. */
   #paidUntilMs = 0
 
-  /** Allows a burst of one second's worth of connections. Later ones are delayed. A rate of 0 is treated as 1. */
+  /** Allows a burst of one second's worth of connections, then delays new ones. A rate of 0 is treated as 1. */
   delayMs(perSecond: number, nowMs: number): number {
     const costMs = SECOND / Math.max(perSecond, 1)
     this.#paidUntilMs = Math.max(this.#paidUntilMs, nowMs) + costMs
@@ -43,7 +43,7 @@ export class ConnectionQuota {
   /**
    * `limits` is called for each connection, because the limits are dynamic. `descriptors` is the number of file
    * descriptors available for connections. `holdMs` counts a connection against the rate limit of its address. If that
-   * limit is exceeded, `holdMs` returns how long to hold the connection.
+   * limit is exceeded, `holdMs` returns how long to delay the connection.
    */
   constructor(limits: () => ConnectionLimits, descriptors = Infinity, holdMs: (address: string) => number = () => 0) {
     this.#limits = limits
@@ -56,7 +56,10 @@ export class ConnectionQuota {
     return this.#count >= this.#descriptors
   }
 
-  /** Admits or refuses a connection. An admitted one counts until `release`. `isExempt` skips broker-wide limits. */
+  /**
+   * Admits or refuses a connection. An admitted connection is counted until `release` is called. If `isExempt` is set,
+   * broker-wide limits do not apply.
+   */
   admit(address: string, nowMs: number, isExempt = false): Admission {
     const limits = this.#limits()
     if (!isExempt && this.#count >= limits['max.connections']) return { refusedBy: 'max.connections' }

@@ -11,7 +11,7 @@ export interface ForeignProtocol {
 /** The content type of a TLS handshake record, version 3.x. */
 const TLS_HANDSHAKE = 0x16
 
-/** A TLS 1.2 fatal handshake_failure alert (RFC 5246, 7.2). It makes clients stop and report a TLS error. */
+/** A TLS 1.2 fatal handshake_failure alert (RFC 5246, 7.2). Clients that receive it give up and report a TLS error. */
 const TLS_ALERT = Buffer.from([0x15, 3, 3, 0, 2, 2, 40])
 
 const HTTP_METHODS = ['GET ', 'POST', 'PUT ', 'HEAD', 'DELE', 'OPTI', 'PATC', 'CONN', 'TRAC']
@@ -45,7 +45,7 @@ export function foreignProtocol(firstBytes: Buffer, adminUrl: string | undefined
   }
 }
 
-/** Describes a client that connects to a TLS listener but does not start with a TLS handshake. */
+/** Describes the error when a client connects to a TLS listener without starting a TLS handshake. */
 export function plaintextRejection(firstBytes: Buffer): TlsRefusal {
   const isHttp = HTTP_METHODS.includes(firstBytes.toString('latin1', 0, 4))
   return {

@@ -1,7 +1,7 @@
 import { bufferPool, type Lease, POOLED_BYTES_MAX, tryAllocate } from '@gregor/base'
 import { FRAME_SIZE_BYTES } from '@gregor/protocol'
 
-/** The shortest possible request: API key, version and correlation id. */
+/** The size of the shortest possible request, which has only an API key, a version and a correlation id. */
 export const REQUEST_BYTES_MIN = 8
 
 /** The length of a request's size field and API key. */
@@ -12,12 +12,12 @@ const PIECES_MIN = 64
 /** The pieces of an incomplete frame are merged if their average size falls below this value. */
 const PIECE_BYTES_MIN = 1024
 
-/** Frames of at least this size are assembled as they arrive. They use a pooled buffer if their size allows it. */
+/** Frames of at least this size are assembled as their bytes arrive. A pooled buffer is used if the frame fits. */
 const LARGE_BYTES = 16 * 1024
-/** A large frame gets a buffer only after this fraction of it has arrived. A size prefix alone uses no memory. */
+/** A large frame's buffer is allocated only after this fraction has arrived, so a size prefix alone uses no memory. */
 const LARGE_PART_MIN = 1 / 16
 
-/** A frame whose size is invalid or exceeds the available memory. The connection must close, since framing is lost. */
+/** A frame whose size is invalid or exceeds the available memory. Framing is lost, so the connection must be closed. */
 export interface FrameRefusal {
   readonly size: number
   /** The four bytes of the size field, exactly as they were received. */
@@ -32,11 +32,12 @@ interface LargeFrame {
 }
 
 /**
- * Splits the bytes of a connection into frames. Each frame is a four-byte size followed by that many bytes. (Kafka
- * protocol guide, "Common request and response structure".)
+ * Splits a connection's bytes into frames. Each frame is a four-byte size followed by that many bytes. (Kafka protocol
+ * guide, "Common request and response structure".)
  *
- * A frame within one chunk is a view into that chunk. Any other frame is copied once: a small one when it is complete,
- * a large one as it arrives. Memory use grows with the bytes received, never with the size that a client claims.
+ * If a frame lies within one chunk, it is returned as a view of that chunk. Any other frame is copied once. A small
+ * frame is copied when it is complete, and a large frame is copied as it arrives. Memory usage depends on the bytes
+ * received, never on the size that a client claims.
  */
 export class FrameReader {
   /** The allowed size range of the next frame. */
@@ -64,7 +65,7 @@ export class FrameReader {
     return size === undefined || this.refuses(size) ? undefined : FRAME_SIZE_BYTES + size
   }
 
-  /** The API key of the next frame. Read it only when `nextBytes` is defined. */
+  /** The API key of the next frame. It is valid only when `nextBytes` is defined. */
   get nextApiKey(): number {
     return this.pieces[0]!.readInt16BE(FRAME_SIZE_BYTES)
   }
@@ -77,7 +78,7 @@ export class FrameReader {
     if (this.pieces.length > PIECES_MIN + this.bytes / PIECE_BYTES_MIN) this.merge()
   }
 
-  /** Returns the next frame without its size field, a refusal for a bad frame, or undefined for an incomplete one. */
+  /** Returns the next frame without its size field. Returns an error if it is invalid, or undefined if incomplete. */
   next(): Buffer | FrameRefusal | undefined {
     this.lease = undefined
     if (this.large !== undefined) return this.takeLarge(this.large)
@@ -97,7 +98,7 @@ export class FrameReader {
     return undefined
   }
 
-  /** Returns the next frame's size field once the first `headBytes` have arrived. Merges those bytes into one piece. */
+  /** Once `headBytes` bytes have arrived, merges them into one buffer and returns the next frame's size field. */
   private claimedSize(headBytes: number): number | undefined {
     if (this.bytes < headBytes) return undefined
     if (this.pieces[0]!.length < headBytes) this.merge()

@@ -29,7 +29,7 @@ export function listenerInstruments(metrics: Metrics, listener: string): Listene
   }
 }
 
-/** One event loop does the work of all of Kafka's network processors. */
+/** A single event loop does the work that Kafka spreads across its network threads. */
 function socketLabels(listener: string): { readonly listener: string; readonly networkProcessor: string } {
   return { listener, networkProcessor: '0' }
 }
@@ -39,7 +39,10 @@ export interface ListenerLoad {
   readonly requestsQueued: number
   readonly responsesQueued: number
   readonly bufferedBytes: number
-  /** The average delays of new connections. Listener or broker limits and per-address limits are tracked separately. */
+  /**
+   * The average delay of new connections. Delays caused by per-address limits are tracked separately from those caused
+   * by listener or broker limits.
+   */
   readonly waitMs: number
   readonly addressWaitMs: number
 }

@@ -2,7 +2,7 @@ import { type Admission, type ConnectionLimits, type ConnectionQuota, CreationRa
 
 export type ListenerLimits = Partial<Pick<ConnectionLimits, 'max.connections' | 'max.connection.creation.rate'>>
 
-/** Counts one listener's connections. A listener has its own limits on top of the broker's (KIP-402, KIP-612). */
+/** Counts one listener's connections. The listener's limits apply in addition to the broker's (KIP-402, KIP-612). */
 export class ListenerQuota {
   readonly #all: ConnectionQuota
   readonly #limits: () => ListenerLimits
@@ -17,7 +17,7 @@ export class ListenerQuota {
     this.#isExempt = isExempt
   }
 
-  /** Counts a connection unless it is refused. Call `release` when it closes. */
+  /** Counts a new connection, unless the connection is refused. Call `release` when the connection closes. */
   admit(address: string, nowMs: number): Admission {
     const { 'max.connections': most = Infinity, 'max.connection.creation.rate': perSecond } = this.#limits()
     if (this.#count >= most) return { refusedBy: 'max.connections of this listener' }

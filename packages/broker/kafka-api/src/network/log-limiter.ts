@@ -3,7 +3,7 @@ import type { Clock, Logger } from '@gregor/base'
 /** The default minimum interval between two lines of the same kind. */
 const INTERVAL_MS = 1000
 
-/** By default, this many message kinds get their own limit in each interval. Any further kinds share one limit. */
+/** By default, this many message kinds are rate-limited separately in each interval. All other kinds share a limit. */
 const KINDS_MAX = 100
 
 /** Returns the kind of a message. Messages that differ only in their numbers have the same kind. */
@@ -13,8 +13,8 @@ type Level = 'info' | 'warn' | 'error'
 type LineLogger = Pick<Logger, Level | 'debug'>
 
 /**
- * Limits the rate of log lines that clients trigger. One line of each kind is logged per interval (one second by
- * default), no matter how many clients are involved. Each line says how many lines were suppressed before it.
+ * Limits the rate of log lines that are triggered by clients. One line of each kind is logged per interval (one second
+ * by default), no matter how many clients are involved. Each line says how many lines were suppressed before it.
  */
 export class LogLimiter {
   private readonly logger: LineLogger
@@ -74,7 +74,7 @@ export class LogLimiter {
     return state
   }
 
-  /** Forgets old message kinds. Otherwise they would prevent new kinds from being logged. */
+  /** Removes old message kinds, which would otherwise prevent new kinds from being logged. */
   private forgetOld(nowMs: number): void {
     if (nowMs < this.forgottenMs + this.intervalMs) return
     this.forgottenMs = nowMs

@@ -8,7 +8,7 @@ import type { Failure } from '../requests/handler.ts'
 const TIMEOUT_MS = 10_000
 const PRODUCE_VERSION = 13
 
-/** Produces one of the broker's own batches with acks=all. Resolves with undefined on success. Never rejects. */
+/** Writes a batch on behalf of the broker itself, with acks=all. Resolves with undefined on success. Never rejects. */
 export async function produceAsBroker(
   brokers: BrokerPort,
   { topic, partition, records }: { readonly topic: TopicImage; readonly partition: number; readonly records: Buffer }

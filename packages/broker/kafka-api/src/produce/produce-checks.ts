@@ -30,7 +30,7 @@ export function produceFault(
   if (records === null || records.length === 0) {
     return { errorCode: ErrorCode.INVALID_RECORD, errorMessage: 'The request has no record batch for the partition' }
   }
-  // The batch is too short or has an old format. The log will report that.
+  // The batch is too short or has an old format. The append will fail with the appropriate error.
   if (records.length < BATCH_HEADER_BYTES || magicOf(records) !== MAGIC_V2) return undefined
   if (batchBytesOf(records) < records.length) {
     return { errorCode: ErrorCode.INVALID_RECORD, errorMessage: 'Only one record batch per partition is allowed' }

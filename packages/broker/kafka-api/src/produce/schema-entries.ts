@@ -10,7 +10,7 @@ export interface SchemaEntry {
   readonly rules: readonly SchemaRule[]
 }
 
-/** Validates the batches with the schema registry. Resolves with the outcomes of the rejected batches, by index. */
+/** Validates the batches with the schema registry. Resolves with each rejected batch's outcome, keyed by index. */
 export async function checkSchemaEntries(
   ports: { readonly checkSchemas: CheckSchemas; readonly replicas: Replicas },
   entries: readonly AppendEntry[],

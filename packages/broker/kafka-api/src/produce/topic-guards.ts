@@ -26,7 +26,7 @@ export class TopicGuards {
     })
   }
 
-  /** Returns the guard for a principal. Super users bypass the protection, and brokers are never checked. */
+  /** Returns the guard for a principal. Super users bypass topic protection. Brokers are never checked. */
   of(topic: TopicImage, principal: string): TopicGuard {
     let guard = this.#known.get(topic)
     if (guard === undefined) this.#known.set(topic, (guard = this.#read(topic.name)))

@@ -16,7 +16,7 @@ export interface AccountState {
   readonly waitMs: number
 }
 
-/** The largest throttle time that a response can hold. */
+/** The largest throttle time that fits in a response. */
 const WAIT_MS_MAX = 2 ** 31 - 1
 
 /** Enforces one kind of quota on this broker. */
@@ -39,7 +39,7 @@ export class ClientLimits {
     return !this.#rules.isEmpty
   }
 
-  /** Replaces the quotas. Earlier usage still counts. */
+  /** Replaces the quotas. Usage that was already recorded counts against the new quotas. */
   limit(quotas: Iterable<EntityQuotas>): void {
     this.#rules = new QuotaRules(quotas, this.#key)
   }
@@ -55,8 +55,8 @@ export class ClientLimits {
   }
 
   /**
-   * Charges a client for usage in advance, unless the client must be throttled first. A client with no recent usage may
-   * exceed the burst size. Otherwise a request larger than the burst size could never succeed.
+   * Counts usage against a client's quota in advance, unless the client must be throttled first. A client with no
+   * recent usage may exceed the burst size. Otherwise a request larger than the burst size could never succeed.
    */
   tryUse(client: QuotaClient, amount: number): number {
     const quota = this.#rules.find(client)
@@ -68,7 +68,7 @@ export class ClientLimits {
     return this.#wait(account, waitMs, nowMs)
   }
 
-  /** Records a throttle time that was computed elsewhere. */
+  /** Adds a throttle time that was computed elsewhere to the metrics. */
   noteWait(client: QuotaClient, waitMs: number): void {
     const quota = this.#rules.find(client)
     if (quota === undefined) return
@@ -111,7 +111,10 @@ export class ClientLimits {
     return account
   }
 
-  /** Drops idle accounts, since clients can use any number of client ids. An idle account behaves like a new one. */
+  /**
+   * Removes idle accounts, because clients can use any number of client ids. This is safe because an idle account
+   * behaves like a new one.
+   */
   #sweep(nowMs: number): void {
     this.#sweptMs = nowMs
     for (const [sharedBy, { used, waits }] of this.#accounts) {

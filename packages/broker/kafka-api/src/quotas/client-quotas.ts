@@ -78,18 +78,21 @@ export class ClientQuotas {
     return this.fetched.isSet && isClient(requester) ? this.fetched.most(clientOf(requester)) : Infinity
   }
 
-  /** Charges a client for the records, unless the client must be throttled first. Returns the throttle time in ms. */
+  /**
+   * Counts the records against the client's quota, unless the client must be throttled first. Returns the throttle time
+   * in milliseconds.
+   */
   chargeFetch(requester: Requester, outcomes: readonly { readonly records: Buffer }[]): number {
     if (!this.fetched.isSet || !isClient(requester)) return 0
     return this.fetched.tryUse(clientOf(requester), bytesOf(outcomes))
   }
 
-  /** Charges for acquired records and returns the throttle time. They are delivered even if the quota is exceeded. */
+  /** Counts acquired records against the quota and returns the throttle time. The records are always delivered. */
   chargeAcquired(requester: Requester, outcomes: readonly { readonly records: Buffer }[]): number {
     return this.fetched.isSet && isClient(requester) ? this.fetched.use(clientOf(requester), bytesOf(outcomes)) : 0
   }
 
-  /** Charges a request. Returns the throttle time in milliseconds. */
+  /** Counts a request against the quotas. Returns the throttle time in milliseconds. */
   charge(request: CountedRequest): number {
     const { connection, apiKey, bytes, workMs, isAnswered, waitMs } = request
     const isLoggingIn = connection.sasl !== undefined && connection.sasl.login === undefined
@@ -101,7 +104,7 @@ export class ClientQuotas {
     return Math.max(forBytes, Math.min(this.worked.use(client, percentOf(workMs)), this.#windows.lengthMs))
   }
 
-  /** Charges for a new connection. Returns 0 if it is allowed, or else the delay in ms before closing it. */
+  /** Counts a new connection. Returns 0 if it is allowed. Otherwise returns the delay in ms before it is closed. */
   chargeConnection(address: string): number {
     if (!this.connected.isSet) return 0
     return Math.min(this.connected.tryUse({ user: normalHost(address), clientId: '' }, 1), this.#windows.lengthMs)

@@ -23,9 +23,9 @@ interface Sample {
 }
 
 /**
- * Recent quota usage, measured like Kafka's rates. Each sample covers one window. A sample is dropped once it has been
- * idle for the total length of all windows. The rate is averaged over at least (`quota.window.num` - 1) windows, so a
- * previously idle client can use ten seconds of quota in one burst.
+ * Recent quota usage, measured the same way as in Kafka. Each sample covers one window. A sample is dropped once it has
+ * not been updated for the total length of all windows. The rate is averaged over at least (`quota.window.num` - 1)
+ * windows, so a previously idle client can use ten seconds' worth of quota in one burst.
  */
 export class RecentUse {
   readonly #windows: QuotaWindows
@@ -47,7 +47,7 @@ export class RecentUse {
     }
   }
 
-  /** Returns the delay that would reduce the client's rate to `perSecond` if `more` were added to its usage. */
+  /** Returns the delay that would bring the client's rate down to `perSecond` if its usage increased by `more`. */
   waitMs(perSecond: number, nowMs: number, more = 0): number {
     return Math.max(Math.round(((this.#sum(nowMs) + more) / perSecond) * SECOND_MS - this.#spanMs(nowMs)), 0)
   }

@@ -24,7 +24,7 @@ export function serve<Request, RequestInput, Response, ResponseInput, Ports>(
 export interface ApiRow<Ports> {
   readonly handler: ApiHandler<Ports>
   readonly access: Access<unknown, unknown>
-  /** True if brokers also send this request. For example, coordinators and migrated nodes send requests to leaders. */
+  /** True if brokers also send this request. For example, coordinators and migrated nodes send it to leaders. */
   readonly betweenBrokers?: boolean
 }
 

@@ -14,7 +14,7 @@ export type ServeBrokerRequest = (request: BrokerRequest) => Promise<Buffer>
 
 export type BrokerApi = Pick<ServedApi, 'api' | 'handler'>
 
-/** The returned function rejects with a ProtocolError if a request is unsupported. Handler errors propagate. */
+/** The returned function rejects with a ProtocolError if a request is unsupported. Handler errors are rethrown. */
 export function brokerRequestServer(registry: ApiRegistry, brokersOnly: readonly BrokerApi[] = []): ServeBrokerRequest {
   const shared = [...registry].filter(({ betweenBrokers }) => betweenBrokers)
   const apis = new Map([...shared, ...brokersOnly].map((served) => [served.api.key, served]))

@@ -3,7 +3,7 @@ import { ApiKey } from '@gregor/protocol'
 import type { Replicas } from '@gregor/replication'
 import { type ClientConnection, CloseConnection } from './request-context.ts'
 
-/** How long a connection to an isolated broker stays open. The time grows as a client's reconnect backoff does. */
+/** How long a connection to an isolated broker stays open. The time increases, like a client's reconnect backoff. */
 const stayMs = { least: 500, most: 30_000 }
 
 /**
@@ -34,17 +34,17 @@ interface Stay {
   /** When the connection is due to be closed. */
   readonly dueMs: number
   /**
-   * True if the connection has produced or fetched. If it then requests metadata, the client is looking for a leader
-   * and is redirected sooner.
+   * True if the client has produced or fetched on this connection. If such a client requests metadata, it is looking
+   * for a leader, so it is redirected sooner.
    */
   usedRecords: boolean
 }
 
 /**
- * An isolated broker may have lost leadership without knowing it. This class then makes producers and consumers get
- * their metadata from other brokers. An error code would not work, because a client with one open connection simply
- * retries on that connection. Instead, producer and consumer connections are closed periodically. Other connections
- * stay open and new ones are accepted, because this broker might be the only one left.
+ * An isolated broker may have lost leadership without knowing it. While the broker is isolated, this class forces
+ * producers and consumers to get their metadata from other brokers. An error code would not work, because a client with
+ * one open connection simply retries on that connection. Instead, producer and consumer connections are closed
+ * periodically. Other connections stay open and new ones are accepted, because this broker might be the only one left.
  */
 export class ClientRedirects {
   readonly #replicas: Pick<Replicas, 'isolation'>

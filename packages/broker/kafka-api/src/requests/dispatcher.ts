@@ -21,7 +21,7 @@ import type { ClientRedirects } from './client-redirects.ts'
 import type { RequestMetrics } from './request-metrics.ts'
 import { RequestTimes } from './request-times.ts'
 
-/** A complete response frame in chunks, or undefined if there is no response. */
+/** The chunks of a complete response frame, or undefined if there is no response. */
 export type ResponseFrame = readonly Buffer[] | undefined
 
 /** A request whose header has been decoded. */
@@ -29,7 +29,7 @@ export interface PreparedRequest {
   /** True if the handler threw. Work that it had started may still be using the frame. */
   readonly hasThrown?: boolean
   readonly pipelined: boolean
-  /** Throws or rejects only with CloseConnection. */
+  /** CloseConnection is the only error that this method throws or rejects with. */
   run(): ResponseFrame | Promise<ResponseFrame>
   /** Called when this response is the next one to be sent. Call `sent` once the socket has accepted it. */
   leaving?(): void
@@ -41,7 +41,7 @@ export interface RequestOrigin {
   readonly connection: ClientConnection
   readonly memory?: ConnectionMemory
   readonly onGone: (task: () => void) => () => void
-  /** Accepts no requests from the connection for `delayMs`. */
+  /** Stops accepting requests from the connection for `delayMs`. */
   readonly pause?: (delayMs: number) => void
 }
 
@@ -69,7 +69,7 @@ export class Dispatcher implements RequestServer {
     scheduler: Scheduler
     /** By default there are no quotas. */
     quotas?: ClientQuotas
-    /** By default, connections are not closed when the broker is isolated. */
+    /** If this is not set, connections stay open when the broker is isolated. */
     redirects?: ClientRedirects
   }) {
     this.registry = options.registry
@@ -120,7 +120,7 @@ export class Dispatcher implements RequestServer {
 
   /**
    * Thousands of clients may join, commit or leave at the same moment. Their requests are spread across event-loop
-   * iterations, so that record traffic is not blocked.
+   * iterations, so that they do not block produce and fetch requests.
    */
   private begin(call: Call): ResponseFrame | Promise<ResponseFrame> {
     if (RECORD_KEYS.has(call.header.apiKey) || this.turns.tryTakeSlot()) return this.run(call)

@@ -19,7 +19,7 @@ export function forwardedFrom(client: Pick<RequestContext, 'connection' | 'clien
 
 /**
  * Forwards a request to the active controller, using the same version as the client. On failure, rejects with a
- * ProtocolError. Its code is the controller's error, or REQUEST_TIMED_OUT if no controller responded.
+ * ProtocolError that carries the controller's error code. The code is REQUEST_TIMED_OUT if no controller responded.
  */
 export async function forwardRequest<Request, RequestInput, Response, ResponseInput>(
   { controller, timeoutMsMax }: ForwardPorts,

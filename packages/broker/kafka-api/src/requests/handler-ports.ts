@@ -19,7 +19,7 @@ import { createTransactionVerifier } from '../transactions/transaction-verifier.
 import { createTxnMarkerWriter, type OffsetsMarkers } from '../transactions/txn-marker-writer.ts'
 import type { AdvertisedApi } from './api-registry.ts'
 
-/** A coordinator that takes longer than this may be hung. The producer then retries and reaches the new coordinator. */
+/** A coordinator that takes longer than this may be hung. The producer will retry and reach the new coordinator. */
 const VERIFY_MS_MAX = 3_000
 
 export interface HandlerPortOptions {
@@ -33,10 +33,10 @@ export interface HandlerPortOptions {
   readonly advertisedApis: readonly AdvertisedApi[]
 }
 
-/** The process's ports, plus the state shared by a broker's handlers. */
+/** The process's dependencies (ports), plus the state that a broker's handlers share. */
 export type HandlerPorts = ReturnType<typeof createHandlerPorts>
 
-/** The ports that one handler needs. */
+/** The dependencies (ports) that a handler needs. */
 export type PortsOf<Name extends keyof HandlerPorts> = Pick<HandlerPorts, Name>
 
 export function createHandlerPorts(options: HandlerPortOptions) {

@@ -3,7 +3,7 @@ import { yieldToEventLoop, type Scheduler } from '@gregor/base'
 /** The number of items processed per event-loop iteration. */
 const CHUNK_ITEMS = 50
 
-/** Like `items.map`, but in chunks, so that a request with thousands of items does not block the event loop. */
+/** Like `items.map`, but works in chunks, so that a request with thousands of items does not block the event loop. */
 export async function mapInChunks<Item, Result>(
   scheduler: Scheduler,
   items: readonly Item[],

@@ -5,7 +5,7 @@ import type { ConnectionMemory } from '../memory/connection-memory.ts'
 
 export interface ClientConnection {
   readonly id: number
-  /** The listener that accepted the connection. It determines which endpoints the client is given (KIP-103). */
+  /** The listener that accepted the connection. It determines which endpoints the client receives (KIP-103). */
   readonly listener: string
   readonly remoteAddress: string
   readonly remotePort: number
@@ -34,9 +34,9 @@ export interface RequestContext {
   readonly clientId: string
   /** Calls `task` when the connection closes. Returns a function that unregisters the task. */
   readonly onGone: (task: () => void) => () => void
-  /** The connection's memory. Undefined for requests from other brokers, which are limited elsewhere. */
+  /** The memory budget of the connection. Undefined for requests from other brokers, which are limited elsewhere. */
   readonly memory: ConnectionMemory | undefined
-  /** The handler adds the leases for its response's records here. They are released after the response is sent. */
+  /** The handler adds the buffer leases for its response here. They are released after the response is sent. */
   readonly leases?: Lease[]
   /** Whether the client is authorized to use a topic in this request. If undefined, all topics are allowed. */
   readonly mayUseTopic?: (topic: string) => boolean

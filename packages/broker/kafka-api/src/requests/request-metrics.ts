@@ -16,7 +16,7 @@ interface ApiInstruments {
   readonly byError: Map<number, Counter>
 }
 
-/** Counts completed requests. Instruments are looked up once per API, version and error. */
+/** Counts completed requests. The metric instruments are cached by API, version and error code. */
 export class RequestMetrics {
   private readonly metrics: Metrics
   private readonly instruments = new Map<number, ApiInstruments>()

@@ -26,9 +26,10 @@ export interface PipelineEffects {
 }
 
 /**
- * Starts and completes a connection's requests in order. As clients expect, requests run one at a time, except that
- * requests of a pipelined API may overlap. The pipeline stops taking frames when `requestsMax` requests or `bytesMax`
- * bytes are in flight, or when a request must wait for earlier ones. The socket is not read during that time.
+ * Starts and completes a connection's requests in order. Requests run one at a time, which is what clients expect. Only
+ * requests for a pipelined API may overlap. The pipeline stops accepting frames when `requestsMax` requests or
+ * `bytesMax` bytes are in flight, or when a request must wait for earlier ones. The socket is not read during that
+ * time.
  */
 export class RequestPipeline {
   private readonly dispatcher: RequestServer
@@ -42,7 +43,7 @@ export class RequestPipeline {
   private readonly goneTasks = new Set<() => void>()
   /** A request that will start once all earlier requests have completed. */
   private held: Slot | undefined
-  /** Whether all started requests belong to pipelined APIs. */
+  /** True if every request that has started is for a pipelined API. */
   private pipelined = true
   private closed = false
   private readonly clock: Clock
@@ -83,7 +84,7 @@ export class RequestPipeline {
     return !this.closed && this.held === undefined && this.pipelined && space && this.pauseTimer === undefined
   }
 
-  /** The end time of the latest pause. Inactivity before that time is not the client's fault. */
+  /** The time at which the latest pause ends. The client is not considered idle before that time. */
   get pausedUntilMs(): number {
     return this.pauseEndMs
   }
@@ -156,7 +157,8 @@ export class RequestPipeline {
   private flush(): void {
     while (!this.closed && this.slots[0]?.done === true) {
       const { request, response, bytes, reservedBytes, lease } = this.slots.shift()!
-      // Only Produce is pipelined, and the logs have copied its records. Other handlers may keep views into a request.
+      // Only Produce requests are pipelined, and their records have already been copied to the logs. Other handlers may
+      // still hold views of the request buffer.
       if (request.pipelined && request.hasThrown !== true) lease?.release()
       this.bytes -= bytes
       request.leaving?.()
@@ -173,7 +175,7 @@ export class RequestPipeline {
     if (this.takes) this.effects.ready()
   }
 
-  /** Starts no new requests for `delayMs`. Requests in progress still complete. */
+  /** Stops starting new requests for `delayMs`. Requests that are in progress still complete. */
   private pause(delayMs: number): void {
     const endMs = this.clock.monotonicMs() + delayMs
     if (this.closed || endMs <= this.pauseEndMs) return

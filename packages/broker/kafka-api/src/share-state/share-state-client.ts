@@ -34,10 +34,10 @@ import { brokerConnection } from '../requests/request-context.ts'
 import { perRequest, type Query, type StateApi, stateRequest } from './state-requests.ts'
 import { stateTopicProblem } from './state-topic.ts'
 
-/** A call is retried for this long before it fails. */
+/** How long a call is retried before it fails. */
 const GIVE_UP_MS = 10_000
 const ATTEMPT_MS = 5_000
-/** The retry interval for errors that a metadata change will not fix, for example while a coordinator is loading. */
+/** The retry interval for errors that a metadata change will not fix, such as a coordinator that is still loading. */
 const RETRY_MS = 50
 
 const topic = internalTopics.shareGroupState
@@ -81,7 +81,7 @@ export class ShareStateClient implements ShareStates {
   readonly #flights = new Set<Flight>()
   /** The calls that will be sent at the end of this event-loop iteration. */
   #due: Call[] = []
-  /** Calls that must be retried, because they had no coordinator or the coordinator could not serve them. */
+  /** The calls that must be retried, because no coordinator was known or the coordinator could not serve them. */
   #stranded: Call[] = []
   #retry: Timer | undefined
   #creating = false

@@ -5,7 +5,7 @@ import type { Api } from '@gregor/protocol'
 /** Inter-broker messages have a size limit. A message is full once it holds this many state batches (10 MB). */
 export const MESSAGE_BATCHES_MAX = 500_000
 
-/** The shape shared by API keys 83 to 87: one group, with fields for each partition. */
+/** The common structure of the requests with API keys 83 to 87. Each has one group and per-partition fields. */
 export interface StateRequest<Fields> {
   readonly groupId: string
   readonly topics: readonly {
@@ -14,7 +14,7 @@ export interface StateRequest<Fields> {
   }[]
 }
 
-/** Responses list the partitions in request order. */
+/** The response lists the partitions in the same order as the request. */
 export interface StateResponse<Result> {
   readonly results: readonly { readonly topicId: string; readonly partitions: readonly Result[] }[]
 }
@@ -33,7 +33,7 @@ export interface Query {
   readonly fields: object
 }
 
-/** Splits queries into groups that can share a request. */
+/** Splits the queries into batches, each of which can be sent in one request. */
 export function* perRequest<Item extends Query>(queries: readonly Item[]): Generator<readonly Item[]> {
   for (const alike of groupBy(queries, ({ api, key }) => `${api.key} ${key.groupId}`).values()) {
     let [from, batchCount] = [0, 0]
@@ -47,7 +47,7 @@ export function* perRequest<Item extends Query>(queries: readonly Item[]): Gener
   }
 }
 
-/** Builds one request from a group's queries. Also returns the queries in response order. */
+/** Builds one request from a group's queries. Also returns the queries in the order that the response will use. */
 export function stateRequest<Item extends Query>(
   queries: readonly Item[]
 ): { readonly request: StateRequest<object>; readonly order: readonly Item[] } {

@@ -2,7 +2,10 @@ import type { BrokerConfigValues } from '@gregor/config'
 import { internalTopics, type MetadataImage } from '@gregor/metadata'
 import type { CreatableTopicInput } from '@gregor/protocol/messages/create-topics'
 
-/** A share partition's state is one record. It can reach about 8 MB with the maximum number of waiting records. */
+/**
+ * A share partition's state is stored as one record. It can reach about 8 MB if the number of waiting records is at its
+ * maximum.
+ */
 const RECORD_BYTES_MAX = 16 * 1024 * 1024
 
 const REPLICAS_KEY = 'share.coordinator.state.topic.replication.factor'

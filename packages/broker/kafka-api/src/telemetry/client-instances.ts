@@ -22,14 +22,14 @@ export interface PushRequest {
   readonly nowMs: number
 }
 
-/** A client that has pushed nothing for this many intervals is considered gone. */
+/** A client is considered gone if it has not pushed metrics for this many intervals. */
 const MISSED_PUSHES_MAX = 3
 const EXPIRY_MS_MIN = 60_000
 
 /**
  * Tracks when each KIP-714 client may send its next request. A client must wait one interval between requests. There
- * are two exceptions: the first push after getting a subscription, and the first request after a rejected push. The
- * least recently seen clients are evicted.
+ * are two exceptions: the first push after the client gets a subscription, and the first request after a rejected push.
+ * If there are too many clients, the least recently seen ones are evicted.
  */
 export class ClientInstances {
   readonly #instances = new Map<string, Instance>()
@@ -75,7 +75,7 @@ export class ClientInstances {
     return ErrorCode.UNKNOWN_SUBSCRIPTION_ID
   }
 
-  /** Records a rejected push. The client may then request its subscription again immediately. */
+  /** Notes that a push was rejected. The client may then request its subscription again immediately. */
   refused(instanceId: string): void {
     const instance = this.#instances.get(instanceId)
     if (instance !== undefined) instance.mustResubscribe = true
@@ -92,7 +92,7 @@ export class ClientInstances {
 
   #find(instanceId: string, find: () => RequestedMetrics, epoch: number): Instance {
     const known = this.#instances.get(instanceId)
-    // The map is ordered by when clients were last seen.
+    // Keep the map ordered by the time at which each client was last seen.
     this.#instances.delete(instanceId)
     const instance = known?.epoch === epoch ? known : newInstance(epoch, find(), known)
     this.#instances.set(instanceId, instance)

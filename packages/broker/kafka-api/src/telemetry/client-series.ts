@@ -1,7 +1,7 @@
 import type { Counter, Gauge, MetricDefinition, Metrics } from '@gregor/base'
 import type { MetricSample } from './otlp.ts'
 
-/** Labels that every series of a client has. */
+/** The labels that all of a client's series have in common. */
 export interface ClientLabels {
   readonly client_id: string
   readonly client_instance_id: string
@@ -47,7 +47,7 @@ interface Family {
   seriesCount: number
 }
 
-/** The metrics pushed by clients, exported along with the broker's own. */
+/** The metrics that clients push. They are exported along with the broker's own metrics. */
 export class ClientSeries {
   readonly #metrics: Metrics
   readonly #seriesMax: number
@@ -65,7 +65,7 @@ export class ClientSeries {
     return this.#size
   }
 
-  /** Counts data points that were dropped because of the series limit or a type conflict with another client. */
+  /** The number of data points that were dropped because of the series limit or a type conflict with another client. */
   get dropped(): number {
     return this.#dropped
   }

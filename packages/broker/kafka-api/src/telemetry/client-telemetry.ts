@@ -98,7 +98,7 @@ export class ClientTelemetry {
     }
   }
 
-  /** Records the pushed metrics; returns the error code of the response. */
+  /** Stores the pushed metrics and returns the error code for the response. */
   push(request: PushTelemetryRequest, context: RequestContext): number {
     const { clientInstanceId: instanceId, subscriptionId, terminating, compressionType } = request
     if (instanceId === ZERO_TOPIC_ID) return ErrorCode.INVALID_REQUEST

@@ -4,14 +4,14 @@ import { crc32c } from '@gregor/protocol'
 export type ClientAttributes = Parameters<ClientMetricsSubscription['matches']>[0]
 
 export interface RequestedMetrics {
-  /** Changes when the requested metrics or the interval change. Each client has a different id. */
+  /** This id changes when the requested metrics or the interval change. Each client has a different id. */
   readonly subscriptionId: number
   /** Metric name prefixes. A lone `*` means all metrics. */
   readonly metrics: readonly string[]
   readonly pushIntervalMs: number
 }
 
-/** How often a client that has no subscription asks for one again. */
+/** How often a client without a subscription checks for a new one. */
 const DEFAULT_INTERVAL_MS = 300_000
 
 /** Merges the subscriptions that match a client. It combines their metrics and takes the shortest interval. */

@@ -17,13 +17,13 @@ import {
 import { coordinatorPartition } from '../groups/coordinator-partition.ts'
 import type { BrokerPort, MetadataSource, TransactionVerifier, TransactionWrite } from '../ports.ts'
 
-/** The newest AddPartitionsToTxn version, which brokers send to each other. */
+/** The newest version of AddPartitionsToTxn. Brokers use this version for requests to each other. */
 const ADD_PARTITIONS_VERSION = 5
 
 /** The maximum number of transactions per request. */
 const BATCH_MAX = 200
 
-/** The in-flight limit per coordinator. With a limit of 1, one slow log partition would delay all transactions. */
+/** The in-flight request limit per coordinator. If it were 1, one slow log partition would delay all transactions. */
 const IN_FLIGHT_MAX = 4
 
 export interface TransactionVerifierPorts {
@@ -60,8 +60,9 @@ interface Query {
 }
 
 /**
- * Batches the queries for one coordinator. Queries share a request if they come from the same event-loop iteration or
- * accumulate while too many requests are in flight. A thousand concurrent producers need only a few requests.
+ * Batches the queries for one coordinator. Queries go into the same request if they are made in the same event-loop
+ * iteration, or if they queue up while too many requests are in flight. As a result, a thousand concurrent producers
+ * need only a few requests.
  */
 class VerificationQueue {
   readonly #ports: TransactionVerifierPorts
@@ -165,7 +166,7 @@ function codesOf(topicResults: readonly AddPartitionsToTxnTopicResult[]): Readon
   return codes
 }
 
-/** Converts an error for the producer. Temporary errors become NOT_ENOUGH_REPLICAS, which all producers retry. */
+/** Translates an error for the producer. Temporary errors become NOT_ENOUGH_REPLICAS, which all producers retry. */
 function clientCode(errorCode: number, adds: boolean): number {
   switch (errorCode) {
     case ErrorCode.COORDINATOR_NOT_AVAILABLE:

@@ -51,7 +51,7 @@ const NO_TIMESTAMP = TimestampMs(-1)
 
 const NONE_REFUSED: ReadonlyMap<number, AppendOutcome> = new Map()
 
-/** For batches outside of transactions, which need no verification. */
+/** Used for non-transactional batches, which do not need verification. */
 export const unverified = (entries: readonly AppendEntry[]): VerifiedEntries => ({ entries, refused: NONE_REFUSED })
 
 /** Verifies entries with the coordinator if necessary. Returns a promise only if the coordinator is queried. */

@@ -30,7 +30,7 @@ export interface PartitionMarker {
 
 /**
  * Writes markers to `__consumer_offsets` through the group coordinator, whose state is derived from that topic. A
- * marker decides what happens to the transaction's offsets, so it must stay in order with the other records.
+ * marker commits or aborts the transaction's offsets, so it must be applied in order with the other records.
  */
 export interface OffsetsMarkers {
   /** Resolves with 0 once the marker is committed, or with an error code. Never rejects. */
@@ -44,7 +44,7 @@ export interface TxnMarkerPorts {
   readonly replicas: Pick<Replicas, 'append'>
   /** The maximum time to wait for a marker to be replicated. */
   readonly timeoutMsMax: number
-  /** If undefined, partitions of `__consumer_offsets` get their markers like any other partition. */
+  /** If undefined, markers are written to `__consumer_offsets` in the same way as to any other topic. */
   readonly offsetsMarkers?: OffsetsMarkers
 }
 
@@ -56,9 +56,9 @@ export type WriteTxnMarkers = (request: WriteTxnMarkersRequest) => Promise<Write
 
 /**
  * Appends transaction markers to partitions that this broker leads. Responds once all in-sync replicas have the
- * markers. Each partition has its own error code. The coordinator retries temporary errors (not the leader, too few
- * replicas, a timeout). Retrying is safe because a duplicate marker is harmless. The coordinator gives up if another
- * coordinator or a later producer epoch has taken over.
+ * markers. Each partition has its own error code. The coordinator retries after a temporary error, such as a leader
+ * change, too few replicas or a timeout. Retrying is safe because a duplicate marker is harmless. The coordinator gives
+ * up if another coordinator or a later producer epoch has taken over.
  */
 export function createTxnMarkerWriter(ports: TxnMarkerPorts): WriteTxnMarkers {
   return async ({ markers }) => {
@@ -90,13 +90,13 @@ interface PlacedTopic {
   readonly partitions: readonly { readonly partitionIndex: number; readonly slot: number }[]
 }
 
-/** The appends for a subset of a request's markers. Each partition of each marker has a slot for its error code. */
+/** The appends for a subset of a request's markers. It holds one error code for each partition of each marker. */
 class MarkerPlan {
   readonly #ports: TxnMarkerPorts
   readonly #codes: number[] = []
   readonly #offsetsWrites: Promise<void>[] = []
   readonly #entries: AppendEntry[] = []
-  /** The error code slot of each entry. */
+  /** For each entry, the index of its error code in `#codes`. */
   readonly #slots: number[] = []
 
   constructor(ports: TxnMarkerPorts) {
@@ -150,7 +150,7 @@ class MarkerPlan {
   }
 }
 
-/** The request uses topic names, so a topic that has just been deleted must not be reported as an unknown id. */
+/** The request uses topic names, so a topic that was just deleted must not be reported as UNKNOWN_TOPIC_ID. */
 function namedTopicCode(errorCode: number): number {
   return errorCode === ErrorCode.UNKNOWN_TOPIC_ID ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : errorCode
 }

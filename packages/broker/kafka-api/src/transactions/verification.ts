@@ -44,9 +44,9 @@ interface PendingQuery {
  * Verifies that a producer's transaction includes these partitions. Returns a promise only if the coordinator must be
  * queried, which happens once for each partition in a transaction (KIP-890).
  *
- * A partition led by another broker normally passes this check, because the append will fail with a leader hint.
- * However, if other partitions need verification, that partition is rejected right away. Otherwise this broker might
- * become its leader during the wait and append the batch unverified.
+ * If another broker leads a partition, the partition normally passes this check, because the append will fail with a
+ * leader hint. However, if other partitions need verification, that partition is rejected right away. Otherwise this
+ * broker might become its leader during the wait and append the batch without verifying it.
  *
  * The previous transaction's marker may arrive while the query is in flight. The result could then refer to either
  * transaction, so the query is repeated. The query is also retried for a while if the previous transaction is still
@@ -95,7 +95,7 @@ async function verifyUntilClear(
   return verdicts
 }
 
-/** Whether one of the producer's transactions has ended in the partition since the query was sent. */
+/** True if the producer has ended a transaction in the partition since the query was sent. */
 function isOutdated(ports: VerificationPorts, writer: TransactionWriter, one: PendingQuery): boolean {
   const known = stateOf(ports, writer, one)
   return known.errorCode === ErrorCode.NONE && !known.open && known.guard !== one.guard

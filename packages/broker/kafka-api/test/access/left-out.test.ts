@@ -225,6 +225,6 @@ test('authorized operations include only those that the client may perform (KIP-
   allow(harness, cluster.alter)
   expect(await ask(8)).toMatchObject({ topics, clusterAuthorizedOperations: bits(7, 8) })
   expect(await ofCluster()).toBe(bits(7, 8))
-  // No denial was logged.
+  // No denied request was logged.
   expect(harness.logger.lines).toEqual([])
 })

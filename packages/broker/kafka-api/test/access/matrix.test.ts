@@ -23,7 +23,7 @@ function refusalsIn(value: unknown): readonly number[] {
   const search = (inner: unknown): void => {
     if (inner === null || typeof inner !== 'object' || Buffer.isBuffer(inner)) return
     for (const [key, part] of Object.entries(inner)) {
-      // This error only hides part of the response. See left-out.test.ts for that case.
+      // This error only means that part of the response is omitted. left-out.test.ts covers that case.
       if (key === 'topicConfigErrorCode') continue
       if (/errorcode$/i.test(key) && refusals.has(part as number)) codes.add(part as number)
       else search(part)
@@ -89,7 +89,7 @@ describe.each(served.map((api) => ({ api, name: api.name })))('$name', ({ api, n
         expect(refusalsIn(allowed.answer)).toEqual([])
         for (const missing of permissions) {
           const others = permissions.filter((permission) => permission !== missing)
-          // If any one of several permissions is sufficient, the error refers to the last alternative.
+          // If several permissions are acceptable, the error names the last one in the list.
           const alternatives = one.needs.flatMap((need) => ('name' in need || !need.includes(missing) ? [] : need))
           const expected = [(alternatives.at(-1) ?? missing).errorCode]
           const lacking = await ask(api, { version, one, prepare: (harness) => allow(harness, ...others) })

@@ -1,4 +1,5 @@
-// The permissions that each API needs under Kafka's rules. This list is kept separately from the broker's own table.
+// The permissions that each API needs under Kafka's rules. This list is maintained independently of the broker's own
+// table.
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import {
   cluster,
@@ -23,7 +24,7 @@ export interface Case {
    */
   readonly needs: readonly (Permission | readonly Permission[])[]
   readonly ask?: (message: Message) => Message
-  /** Sets up enough state for the request to reach the topic checks. */
+  /** Sets up the state that the request needs in order to reach the topic checks. */
   readonly before?: (harness: Harness) => void | Promise<void>
   readonly versions?: { readonly min?: number; readonly max?: number }
 }
@@ -191,7 +192,7 @@ export const casesFor = ({ key, name }: { readonly key: number; readonly name: s
     { needs: (neededAccess.get(key) ?? []).filter(({ hides }) => hides !== true).map(({ permissions }) => permissions) }
   ]
 
-/** Yields every sufficient combination of permissions. */
+/** Yields every combination of permissions that is sufficient for the request. */
 export function* waysOf({ needs }: Case): Generator<readonly Permission[]> {
   const alternatives = Math.max(1, ...needs.map((need) => ('name' in need ? 1 : need.length)))
   for (let way = 0; way < alternatives; way++) {

@@ -38,7 +38,7 @@ function start(config: Readonly<Record<string, string>> = {}) {
 
 test('an API is audited if it lets clients change the cluster', () => {
   const changing = new Set(['Create', 'Delete', 'Alter', 'AlterConfigs', 'CreateTokens'])
-  // Exceptions: Metadata can auto-create topics, and WriteTxnMarkers ends transactions.
+  // The exceptions are Metadata, which can auto-create topics, and WriteTxnMarkers, which ends transactions.
   const others: readonly number[] = [ApiKey.Metadata, ApiKey.WriteTxnMarkers]
   const missing = advertisedApis.filter(({ apiKey }) => {
     const permissions = neededAccess.get(apiKey)!.flatMap((need) => need.permissions)
@@ -134,7 +134,7 @@ test("a client's repeated denials are logged once per second, without affecting 
     { ...refused, resource: 'topic orders' },
     { ...refused, resource: 'topic flights' }
   ])
-  // The number of lines is limited, even for thousands of resources. A second later, denials are logged again.
+  // Only a limited number of lines are logged, even for thousands of resources. Logging resumes after one second.
   await createTopics(Array.from({ length: 2000 }, (_, index) => `made-up-${index}`))
   expect(lines).toHaveLength(101)
   harness.time.advance(1000)

@@ -51,7 +51,7 @@ async function has(kid: string): Promise<boolean> {
   )
 }
 
-/** Advances the clock and waits for the resulting work. */
+/** Advances the clock and waits for the work that this triggers to finish. */
 async function pass(durationMs: number): Promise<void> {
   time.advance(durationMs)
   await new Promise(setImmediate)

@@ -53,7 +53,7 @@ class Client {
     return this.cache.begin({ ...all, ...request }, this.now)
   }
 
-  /** Returns the partitions in the response and its session id, or the error. */
+  /** Returns the response's partitions and session id, or its error. */
   fetch(
     request: Partial<SessionRequest>,
     outcomes: Readonly<Record<number, PartitionOutcome>> = {}

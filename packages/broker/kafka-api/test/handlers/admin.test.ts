@@ -17,7 +17,7 @@ const creating = (name: string, validateOnly = false): CreateTopicsRequestInput 
   validateOnly
 })
 
-/** Whether a promise has settled once pending tasks have run. */
+/** Runs pending tasks, then returns whether the promise has settled. */
 async function isSettled(promise: Promise<unknown>): Promise<boolean> {
   let settled = false
   void promise.then(() => {
@@ -200,7 +200,7 @@ describe('config changes', () => {
     expect((await ask('*,/a'))[0]!.errorMessage).toContain('means all log dirs and must be the only entry')
     harness.controller.answers.set(ApiKey.AlterConfigs, { throttleTimeMs: 0, responses: [ok, ok] })
     harness.controller.answers.set(ApiKey.IncrementalAlterConfigs, { throttleTimeMs: 0, responses: [ok, ok] })
-    // Only broker 2 knows its own log dirs. A directory does not have to exist to be removed from the list.
+    // Only broker 2 knows which log dirs it has. A directory can be removed from the list even if it does not exist.
     for (const [value, operation, name] of [['/a,/b'], ['*'], ['/x', 3], [null, 1], ['/x', 0, '2']] as const)
       expect((await ask(value, operation, name)).map(({ errorCode }) => errorCode)).toEqual([0, 0])
   })

@@ -11,7 +11,7 @@ const ZERO = 'AAAAAAAAAAAAAAAAAAAAAA'
 const later = (): Promise<void> => new Promise(setImmediate)
 const never = new Promise<boolean>(() => {})
 
-/** Topic t is led by broker 2, topic u by broker 3, and all groups by broker 2. */
+/** Broker 2 leads topic t and coordinates all groups. Broker 3 leads topic u. */
 function cluster(): Harness {
   const harness = new Harness()
   harness.cluster.addTopic({ name: 't', leaders: [2] })

@@ -51,7 +51,7 @@ describe('a batch', () => {
     const records = batchOf(['x'.repeat(5000)])
     await partitionOf(harness, 13, request(topicId, { records }))
     const appended = harness.replicas.appends[0]!.entries[0]!.records
-    // The batch is a view into the frame that the harness encoded.
+    // The batch is a view of the frame that the harness encoded.
     expect(appended.buffer.byteLength).toBeGreaterThan(records.length)
   })
 })

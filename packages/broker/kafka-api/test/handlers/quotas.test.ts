@@ -11,7 +11,7 @@ import { batchOf } from '../support/records.ts'
 
 type Names = Readonly<Record<string, string | null>>
 
-/** Creates a broker with a quota. Its client is ANONYMOUS with the client id `test`. */
+/** Creates a broker with a quota. The client connects as ANONYMOUS with the client id `test`. */
 function brokerWith(names: Names, key: QuotaKey, limit: number, config: Readonly<Record<string, string>> = {}) {
   const harness = new Harness({ config })
   const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })

@@ -44,7 +44,7 @@ function broker2Serves(harness: Harness): void {
   harness.cluster.replay(led.map((partition) => ({ ...partition, type: 'partition', leader: BrokerId(2) })))
 }
 
-/** Maps each API to a function that calls it and returns the reported leader. */
+/** For each API, a function that calls the API and returns the leader in the response. */
 const queries = {
   Metadata: async (harness: Harness, name: string) => {
     const { topics } = await harness.call(MetadataApi, 13, { topics: [{ name, topicId: ZERO }] })
@@ -125,7 +125,7 @@ describe('a request', () => {
     expect(await queries.Metadata(harness, 'of-2')).toBe(NO_BROKER)
   })
 
-  // A snapshot replaces the whole image, and a request may still hold the partitions of the old one.
+  // A snapshot replaces the whole image, but a request may still reference partitions from the old image.
   test('does not wait for a partition that had no leader in an older metadata image', async () => {
     const harness = restarted()
     const starting = new StartingBrokers({ ...harness.ports, nodeId: BrokerId(1) })

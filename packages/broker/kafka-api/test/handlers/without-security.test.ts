@@ -1,5 +1,5 @@
-// Tests security-related requests on a cluster that has no authorizer and no authentication. The responses match Apache
-// Kafka 4.3.1, with one exception: a change is rejected if it would have no effect.
+// Tests security-related requests on a cluster that has no authorizer and no authentication. The responses match those
+// of Apache Kafka 4.3.1, except that a change is rejected if it would have no effect.
 import { expect, test } from '@jest/globals'
 import { ErrorCode } from '@gregor/protocol'
 import { CreateAclsApi } from '@gregor/protocol/messages/create-acls'

@@ -62,7 +62,7 @@ describe('WriteTxnMarkers', () => {
       const [record] = recordsOf(records, { decompressedBytesMax: 1000 })
       const type = index < 2 ? ControlRecordType.COMMIT : ControlRecordType.ABORT
       expect(controlRecordTypeOf(record!.key)).toBe(type)
-      // The value contains version 0 followed by the coordinator's epoch.
+      // The value contains the version (0), followed by the coordinator's epoch.
       expect(record!.value!.toString('hex')).toBe('000000000005')
     }
   })

@@ -48,7 +48,7 @@ test('gregor.memory.max.bytes: large requests wait for memory, while small ones 
   while (held.length === 0) await turn()
   const other = await connect()
   for (let round = 0; round < 50; round++) await other.call(MetadataApi, 9, { topics: null })
-  // One request has arrived. For the other two, the broker has read only the first chunk from the socket.
+  // One request has fully arrived. For the other two, the broker has read only the first chunk from the socket.
   expect(held).toHaveLength(1)
   held[0]!()
   while (held.length < 2) await turn()

@@ -6,7 +6,7 @@ import { prepareWithin } from '../../src/memory/prepare-within.ts'
 const mebibyte = 1024 * 1024
 const rules: BatchRules = { needsKeys: true, timestamps: undefined, compression: undefined }
 
-/** Fakes a batch that decompresses to `unpackedBytes`. Each call records the size limit and the pool's usage. */
+/** Fakes a batch that decompresses to `unpackedBytes`. Each call saves the size limit and the pool's usage. */
 function setUp(unpackedBytes: number) {
   const requests = new MemoryPool({ bytesMax: 96 * mebibyte })
   const tries: { readonly bound: number; readonly used: number }[] = []

@@ -34,7 +34,7 @@ test('gauges are exported for an active client that has a quota', () => {
   const request = { apiKey: ApiKey.Produce, bytes: 2000, workMs: 0, isAnswered: true, waitMs: 0 }
   const waitMs = quotas.charge({ ...request, connection: { principal: 'User:alice' }, clientId: 'app' })
   expect(waitMs).toBe(10_000)
-  // The active controller has counted the partitions.
+  // For CreateTopics, the active controller counts the partitions and computes the throttle time.
   const creation = { ...request, apiKey: ApiKey.CreateTopics, waitMs: 700 }
   quotas.charge({ ...creation, connection: { principal: 'User:alice' }, clientId: 'app' })
   expect(scrape()).toEqual({

@@ -4,7 +4,8 @@ import { RecentUse } from '../../src/quotas/recent-use.ts'
 const windows = { count: 11, lengthMs: 1000 }
 
 describe('RecentUse', () => {
-  // Numbers from Apache Kafka's ClientQuotaManagerTest: 6300 bytes in 10.5 s is 600 per second, with a quota of 500.
+  // These numbers come from Apache Kafka's ClientQuotaManagerTest. 6300 bytes in 10.5 s is 600 bytes per second, and
+  // the quota is 500.
   test('throttles a client until its burst is no longer in the measured windows', () => {
     const use = new RecentUse(windows)
     let nowMs = 5000
@@ -26,7 +27,7 @@ describe('RecentUse', () => {
     use.add(5000, 0)
     expect(use.waitMs(500, 0)).toBe(0)
     expect(use.waitMs(500, 0, 500)).toBe(1000)
-    // 100 MB at 1 MB a second.
+    // Sends 100 MB with a quota of 1 MB per second.
     const large = new RecentUse(windows)
     large.add(100e6, 0)
     expect(large.waitMs(1e6, 0)).toBe(90_000)

@@ -6,7 +6,9 @@ export const authorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthoriz
 
 const allowed: number = AclPermission.allow
 
-/** An ACL for the harness's client. Without a name, it covers all resources of the permission's type. */
+/**
+ * Builds an ACL for the harness's client. If no name is given, the ACL covers all resources of the permission's type.
+ */
 export function aclFor(
   { resource, resourceType, operation }: Permission,
   { name = '*', permission = allowed } = {}

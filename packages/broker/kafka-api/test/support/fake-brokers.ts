@@ -6,7 +6,7 @@ import type { BrokerPort } from '../../src/ports.ts'
 export class FakeBrokers implements BrokerPort {
   /** The broker, API key and version of each received request. */
   readonly asked: { readonly broker: number; readonly apiKey: number; readonly version: number }[] = []
-  /** Responses are held back while this is set. */
+  /** Responses are delayed while this is set. */
   held: (() => void)[] | undefined
   private readonly serve: () => ServeBrokerRequest
 

@@ -17,7 +17,7 @@ export class FakeController implements AdminForwarder, ProducerIdAllocator {
   readonly forwarded: Forwarded[] = []
   /** Canned responses by API key. If a response is an Error, it is thrown instead of returned. */
   readonly answers = new Map<number, unknown>()
-  /** Whether created topics get leaders immediately. */
+  /** Whether new topics get leaders immediately. */
   elects = true
   reachable = true
   /** Simulates a controller change. Each request is sent twice, and `answers` applies to the second attempt. */

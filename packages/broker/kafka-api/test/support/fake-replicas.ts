@@ -48,7 +48,7 @@ export class FakeReplicas implements Replicas {
   /** If set, the test completes appends manually. */
   held: (() => void)[] | undefined
   readonly waiting = new Set<WaitingFetch>()
-  /** The aborted transactions returned to read_committed consumers. */
+  /** The aborted transactions to return to read_committed consumers. */
   aborted: FetchOutcome['aborted']
   /** The preferred read replica returned to consumers. */
   preferredReplica: FetchOutcome['preferredReplica']

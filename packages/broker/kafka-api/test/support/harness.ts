@@ -65,7 +65,7 @@ export class Harness {
   readonly ports: BrokerPorts
   readonly shares: ReturnType<typeof createShares>
   logDirs: LogDirDescription[] = []
-  /** The requested replica moves, and the error codes to return for some of them. */
+  /** The replica moves that were requested, and the error codes to return for some of them. */
   readonly moves: string[] = []
   readonly moveAnswers = new Map<string, number>()
   readonly unreachableBrokers: UnreachableBrokers
@@ -73,7 +73,7 @@ export class Harness {
   dispatcher: Dispatcher
   /** The duration of each connection pause, in milliseconds. */
   readonly pauses: number[] = []
-  /** Tasks that run when the connection closes. Handlers register them. */
+  /** The tasks that handlers have registered to run when the connection closes. */
   readonly goneTasks = new Set<() => void>()
   private readonly options: HarnessOptions
   private readonly quotas: ClientQuotas
@@ -246,7 +246,7 @@ export class Harness {
     return decodeResponse(api, Buffer.concat(chunks).subarray(4), version).message
   }
 
-  /** Serves the same broker on a socket, on any free port. */
+  /** Starts a listener for the same broker on any free port. */
   listen(tls?: ListenerTls, names: readonly string[] = ['PLAINTEXT']): KafkaBroker {
     return createBroker({
       nodeId: BrokerId(1),

@@ -1,6 +1,6 @@
 import type { PrunableLog } from '@gregor/coordinator'
 
-/** An in-memory internal topic that commits immediately and is never pruned. */
+/** An in-memory internal topic. Appends are committed immediately, and records are never deleted. */
 export class MemoryCoordinatorLog implements PrunableLog {
   private readonly partitions = new Map<number, Buffer[]>()
   private readonly counts = new Map<number, number>()

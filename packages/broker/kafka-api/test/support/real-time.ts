@@ -1,6 +1,6 @@
 import type { Clock, Scheduler, Timer } from '@gregor/base'
 
-/** Real time, for tests with clients that use their own clocks. Timers do not keep the process alive. */
+/** A real clock, for tests whose clients use their own clocks. Its timers do not keep the process alive. */
 export const realTime: Clock & Scheduler = {
   monotonicMs: () => performance.now(),
   wallMs: () => Date.now(),

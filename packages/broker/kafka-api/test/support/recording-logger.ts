@@ -1,6 +1,6 @@
 import type { Logger } from '@gregor/base'
 
-/** Records warnings and errors. */
+/** A logger that collects warnings and errors. */
 export class RecordingLogger implements Logger {
   readonly lines: string[] = []
 

@@ -9,7 +9,7 @@ import { exportJWK, generateKeyPair, type GenerateKeyPairResult, SignJWT } from 
 
 /** A fake identity provider on loopback. It signs tokens, issues them to clients and publishes its keys. */
 export class TokenProvider {
-  /** Keys by id. Tokens are signed with the newest key. */
+  /** The keys, indexed by key id. Tokens are signed with the newest key. */
   readonly #keys = new Map<string, GenerateKeyPairResult>()
   readonly #server: Server
   readonly #protocol: string

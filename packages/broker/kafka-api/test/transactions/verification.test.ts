@@ -18,8 +18,8 @@ class Verifying {
   readonly open = new Set<number>()
   readonly guards = new Map<number, number>()
   /**
-   * The error codes that the coordinator returns for successive queries. Each applies to all partitions. The last code
-   * repeats forever.
+   * The error codes that the coordinator returns, one per query. Each code applies to all partitions. The last code is
+   * repeated for all later queries.
    */
   answers: number[] = [ErrorCode.NONE]
   /** Runs while a query to the coordinator is in flight. */
@@ -57,7 +57,7 @@ class Verifying {
   }
 }
 
-/** Runs pending promises and advances the clock until the verdicts are available. */
+/** Runs pending promises and advances the clock until the verification results are available. */
 async function settled<Result>(verifying: Verifying, result: Result | Promise<Result>): Promise<Result> {
   const progress = { done: false }
   const watched = Promise.resolve(result).finally(() => (progress.done = true))

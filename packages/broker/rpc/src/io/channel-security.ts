@@ -19,10 +19,10 @@ const plaintext: ChannelSecurity = {
   failed: () => {}
 }
 
-/** When the other node rejects this one, OpenSSL only reports an alert. The reason is in the other node's log. */
+/** When the other node rejects this one, OpenSSL reports just an alert. The reason is in the other node's log. */
 const refusedByNode = /alert/
 
-/** Minimum interval between two log lines about the same peer, since peers are redialed several times a second. */
+/** The minimum interval between log lines about the same peer. Reconnects are attempted several times a second. */
 const LOG_INTERVAL_MS = 60_000
 
 export const channelSecurity = (security: PeerSecurity | undefined, logger: Logger): ChannelSecurity =>
@@ -70,7 +70,7 @@ class TlsChannels implements ChannelSecurity {
     if (/certificate/.test(why) && !refusedByNode.test(why)) this.#logRejection(address, why)
   }
 
-  /** Switches between TLS and plaintext, because the node may not have TLS yet or may no longer accept plaintext. */
+  /** Switches between TLS and plaintext. The node may not use TLS yet, or it may no longer accept plaintext. */
   #tryOther(address: string, failed: Client): void {
     if (this.#plaintextClients.has(failed)) this.#withoutTls.delete(address)
     else this.#withoutTls.add(address)

@@ -22,7 +22,7 @@ interface Options<RequestInput, Response> {
 /** On an established connection, the timeout for opening a stream is `connectTimeoutMs` times this factor. */
 const CONNECTED_WAITS = 5
 
-/** Times out if the peer does not accept the stream. A SYN to a dead host may otherwise go unanswered for minutes. */
+/** Times out if the peer does not accept the stream. Otherwise, connecting to a dead host could hang for minutes. */
 export function openStream<RequestInput, Response>(
   options: Options<RequestInput, Response>
 ): PeerStream<RequestInput, Response> {
@@ -72,7 +72,8 @@ export function openStream<RequestInput, Response>(
     onOver(status)
   })
   call.once('end', () => stream.finish(streamEndOf({ code: Status.OK, details: '' }, peer)))
-  // The 'status' event has already reported the error, and an unhandled 'error' event would crash the process.
+  // The 'status' event has already reported the error. This listener is needed because an unhandled 'error' event would
+  // crash the process.
   call.on('error', () => {})
   return stream
 }

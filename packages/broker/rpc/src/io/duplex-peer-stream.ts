@@ -15,9 +15,9 @@ interface Options<Outgoing, Incoming> {
   readonly peer: string
   readonly limits: PeerLimits
   readonly meter: StreamMeter
-  /** Ends the duplex gracefully, so that messages already sent are still delivered. */
+  /** Ends the duplex stream gracefully, so that messages that were already sent are still delivered. */
   readonly closeDuplex: () => void
-  /** Ends the duplex immediately. `isUnsupported` means that the peer used an optional gRPC feature. */
+  /** Ends the duplex stream immediately. `isUnsupported` is true if the peer used an optional gRPC feature. */
   readonly breakDuplex: (message: string, isUnsupported: boolean) => void
 }
 
@@ -109,7 +109,7 @@ export class DuplexPeerStream<Outgoing, Incoming> implements PeerStream<Outgoing
     this.finish({ kind: 'broken', message })
   }
 
-  /** Ends the stream. Only the first call has an effect, since later calls merely report side effects of the first. */
+  /** Ends the stream. Only the first call has an effect, because later calls just report its consequences. */
   finish(end: StreamEnd): void {
     if (this.#end !== undefined) return
     this.#end = end
@@ -118,7 +118,7 @@ export class DuplexPeerStream<Outgoing, Incoming> implements PeerStream<Outgoing
     if (this.#handlers !== undefined) this.#report(end)
   }
 
-  /** Reports the end asynchronously, never from within `close` or `listen`. This avoids re-entering the caller. */
+  /** Reports the end of the stream asynchronously, so that `close` and `listen` never call back into their caller. */
   #report(end: StreamEnd): void {
     queueMicrotask(() => this.#handlers?.onEnd(end))
   }

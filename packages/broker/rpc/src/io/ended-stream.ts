@@ -1,6 +1,6 @@
 import type { PeerStream, StreamEnd } from '../peer-stream.ts'
 
-/** Returns a placeholder for a stream that could not be opened. All it does is report its end to the listener. */
+/** Returns a placeholder for a stream that could not be opened. It only tells the listener that the stream ended. */
 export function endedStream<Outgoing, Incoming>(end: StreamEnd): PeerStream<Outgoing, Incoming> {
   return {
     writable: false,

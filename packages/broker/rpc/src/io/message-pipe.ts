@@ -19,15 +19,15 @@ interface Reader {
 /**
  * Carries the messages of a grpc-js streaming call. grpc-js still opens, monitors and ends the call.
  *
- * grpc-js copies each message on both sides. It also passes each message through promises for filters and interceptors
- * that are not used here. So once the call is established, this class uses the HTTP/2 stream directly. The bytes on the
- * wire are the same (ADR 0017).
+ * grpc-js copies each message on both sides. It also passes each message through a chain of promises to support filters
+ * and interceptors, which are not used here. To avoid this overhead, this class uses the HTTP/2 stream directly once
+ * the call is established. The bytes on the wire are the same (ADR 0017).
  */
 export class MessagePipe {
   readonly #call: Call
   readonly #splitter: MessageSplitter
   #direct: Duplex | undefined
-  /** Number of messages still inside grpc-js. Later messages must not overtake them. */
+  /** The number of messages that are still inside grpc-js. Later messages must not be delivered before them. */
   #inCall = 0
   #reader: Reader | undefined
   #discards = false
@@ -70,7 +70,7 @@ export class MessagePipe {
     stream.uncork()
   }
 
-  /** Until this is called, flow control holds back the peer's messages. */
+  /** Until this is called, flow control stops the peer from sending more messages. */
   read(reader: Reader): void {
     this.#reader = reader
     this.#splitter.reusesBuffers = reader.copiesBytes
@@ -110,7 +110,7 @@ interface Layer {
   readonly underlyingCalls?: readonly object[]
 }
 
-/** If grpc-js renames these fields, messages still arrive but more slowly, and a stream test fails. */
+/** If grpc-js renames these fields, messages still arrive, but more slowly. One of the stream tests then fails. */
 function http2StreamOf(layer: object): Duplex | undefined {
   const { http2Stream, stream, call, child, underlyingCalls } = layer as Layer
   const below = http2Stream ?? stream ?? call ?? child ?? underlyingCalls?.at(-1)

@@ -12,7 +12,7 @@ export interface StreamMeter {
 
 export type StreamMeters = (method: string) => StreamMeter
 
-/** Creates the metrics for each method only once. */
+/** Creates the metrics for each method once and caches them. */
 export function streamMeters(metrics: Metrics): StreamMeters {
   const meters = new Map<string, StreamMeter>()
   return (method) => {

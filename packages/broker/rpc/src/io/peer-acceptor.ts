@@ -15,7 +15,7 @@ export interface PeerAcceptorOptions {
   readonly onRefused: (client: RefusedClient) => void
 }
 
-/** Performs the TLS handshake. Nothing more is read from a client unless it is a node of this cluster. */
+/** Performs the TLS handshake. After that, it reads from a client only if the client is a node of this cluster. */
 export class PeerAcceptor {
   readonly #options: PeerAcceptorOptions
   readonly #tls: TlsAcceptor

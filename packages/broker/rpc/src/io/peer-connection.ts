@@ -34,13 +34,13 @@ export interface PeerConnectionOptions {
   readonly security: ChannelSecurity
 }
 
-/** The initial window of a new HTTP/2 connection. A larger call would delay the calls queued after it. */
+/** The initial window size of an HTTP/2 connection. A call that exceeds it would delay the calls queued behind it. */
 const SMALL_CALL_BYTES_MAX = 64 * 1024
 
 /**
- * After one of these statuses, the next request repeats the DNS lookup and reconnects. A rejection may come from
- * another node that has taken over the address. Without a reconnect, the connection to that node would stay open even
- * after DNS is corrected.
+ * After one of these statuses, the next request repeats the DNS lookup and reconnects. This is needed because a
+ * rejection may come from another node that has taken over the address. The connection to that node would otherwise
+ * stay open even after the DNS record is fixed.
  */
 const reconnectAfter: ReadonlySet<Status | undefined> = new Set([Status.UNAVAILABLE, refusedStatus])
 
@@ -92,8 +92,8 @@ export class GrpcPeerConnection implements PeerConnection {
   async call(request: CallRequestInput, { deadlineMs }: { readonly deadlineMs: number }): Promise<CallResponse> {
     const startMs = performance.now()
     const prepared = callMethod.prepareRequest(request)
-    // Any node accepts a call for `ANY_NODE`, so a stale connection would go unnoticed. Open a new connection so that
-    // the name is resolved again.
+    // Any node accepts a call addressed to `ANY_NODE`, so a stale connection would go unnoticed. Open a new connection
+    // so that the host name is resolved again.
     const fresh = this.address.nodeId === ANY_NODE ? this.#channel() : undefined
     const channel = fresh ?? (prepared.length > SMALL_CALL_BYTES_MAX ? this.#large : this.#control)
     try {

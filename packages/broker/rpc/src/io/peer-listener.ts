@@ -8,7 +8,7 @@ export const http2Preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n', 'lat
 export const tlsPrefix = Buffer.from([0x16, 3])
 /** Number of leading bytes needed to recognize a peer. */
 const PEER_BYTES = 4
-/** Number of bytes needed to recognize another protocol: a Kafka request header up to its correlation id. */
+/** The number of bytes needed to recognize another protocol. It covers a Kafka header up to the correlation id. */
 const UNEXPECTED_BYTES = 12
 
 export interface UnexpectedClient {
@@ -42,8 +42,8 @@ export interface PeerListener {
 }
 
 /**
- * Accepts connections and hands over each one whose first bytes match a peer protocol. Only these bytes are read here.
- * The new owner reads the rest from the socket.
+ * Accepts connections, and hands a connection over if its first bytes match a peer protocol. Only these bytes are read
+ * here. The new owner reads the rest from the socket.
  *
  * If none of the host's addresses can be bound, the promise rejects with the error for the first address.
  */

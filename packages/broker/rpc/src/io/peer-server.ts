@@ -32,7 +32,7 @@ export interface PeerServerOptions {
   readonly metrics: Metrics
   /** If undefined, nodes communicate in plaintext without authentication. */
   readonly security?: PeerSecurity | undefined
-  /** Called after a client is disconnected because it did not use HTTP/2, or did not use TLS when required. */
+  /** Called after a client is disconnected for not using HTTP/2, or for not using TLS when it is required. */
   readonly onUnexpectedClient?: (client: UnexpectedClient) => void
   /** Called when a client was disconnected because it failed to authenticate as a node. */
   readonly onRefusedClient?: (client: RefusedClient) => void
@@ -53,7 +53,7 @@ class GrpcPeerServer implements PeerServer {
   #closing = false
 
   constructor(options: PeerServerOptions) {
-    // Disable the console logging of grpc-js, because it also reports problems as errors.
+    // Disable console logging in grpc-js. It is redundant, because grpc-js also reports problems as errors.
     setLogVerbosity(logVerbosity.NONE)
     this.#options = options
     this.#limits = { ...defaultPeerLimits, ...options.limits }

@@ -16,7 +16,7 @@ export interface ServeContext {
   readonly limits: PeerLimits
   readonly meters: StreamMeters
   readonly logger: Logger
-  /** Streams that `close` has to end. */
+  /** The streams that `close` has to end. */
   readonly streams: Set<{ close(): void }>
 }
 

@@ -1,5 +1,5 @@
-// gRPC message framing ("Length-Prefixed-Message" in gRPC over HTTP/2): a one-byte compressed flag, a four-byte length,
-// and the message.
+// Implements gRPC message framing ("Length-Prefixed-Message" in gRPC over HTTP/2). Each frame consists of a one-byte
+// compressed flag, a four-byte length, and the message.
 import { bufferPool, type Lease, POOLED_BYTES_MAX } from '@gregor/base'
 import type { PreparedMessage } from './codec.ts'
 import { WireWriter } from './wire-writer.ts'
@@ -11,7 +11,7 @@ const VIEW_BYTES_MIN = 4096
 const SCRATCH_BYTES = 2 * 1024 * 1024
 let scratch: Buffer | undefined
 
-/** Returns a prefixed message as chunks to write in order. Large `bytes` fields are not copied. */
+/** Returns a length-prefixed message as an ordered list of chunks. Large `bytes` fields are not copied. */
 export function frameMessage({ length, write }: PreparedMessage): Uint8Array[] {
   const bytes = PREFIX_BYTES + length
   if (length < VIEW_BYTES_MIN || bytes > SCRATCH_BYTES) {
@@ -66,12 +66,12 @@ class ChunkWriter extends WireWriter {
   }
 }
 
-/** Splits a byte stream into messages. Messages that span chunks are copied. All others are returned as views. */
+/** Splits a byte stream into messages. A message is copied if it spans chunks. Otherwise it is returned as a view. */
 export class MessageSplitter {
   /** If true, a message is valid only until `onMessage` returns, and its buffer is then reused. */
   reusesBuffers = false
   readonly #messageBytesMax: number
-  /** The received part of an incomplete prefix or message: either as pieces, or copied into a pooled buffer. */
+  /** The bytes received so far for an incomplete prefix or message. They are kept as pieces or in a pooled buffer. */
   #pieces: Buffer[] = []
   #lease: Lease | undefined
   #filledBytes = 0

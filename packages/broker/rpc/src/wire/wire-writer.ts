@@ -1,7 +1,7 @@
 /**
  * Writes protobuf's wire format into a buffer of exactly the right size. The protobufjs Writer would copy every
- * replicated byte three times, because it grows a pooled buffer and moves nested messages to prepend their length. This
- * class computes sizes first and copies each byte once.
+ * replicated byte three times, because it resizes a pooled buffer and moves nested messages to prepend their length.
+ * This class computes the sizes first and copies each byte once.
  */
 export class WireWriter {
   readonly #buffer: Buffer
@@ -118,7 +118,7 @@ export function sizeNested(size: number): number {
   return sizeUint32(size) + size
 }
 
-/** The zigzag codes of 0, -1, 1, -2 … are 0, 1, 2, 3 …: twice the magnitude, minus one for a negative value. */
+/** Zigzag maps 0, -1, 1, -2 … to 0, 1, 2, 3 …. The code is twice the magnitude, minus one if the value is negative. */
 function zigZagMagnitude(value: number): number {
   if (!Number.isSafeInteger(value))
     throw new RangeError(`${value} is not a safe integer (its magnitude must be below 2^53)`)

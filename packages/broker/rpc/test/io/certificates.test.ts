@@ -75,8 +75,8 @@ const ping = (connection: PeerConnection): Promise<unknown> =>
   )
 
 /**
- * Has one function for each service on the port. Each function makes a call and resolves when the call fails or
- * succeeds.
+ * One function for each service on the port. Each function makes a call and resolves when the call completes, whether
+ * or not it succeeds.
  */
 const services: Readonly<Record<string, (connection: PeerConnection) => Promise<unknown>>> = {
   raft: async (connection) => {

@@ -3,7 +3,7 @@ import { afterEach, describe, expect, test } from '@jest/globals'
 import type { PeerHandlers, PeerStream, StreamEnd } from '../../src/index.ts'
 import { cleanUp, collect, connectTo, deferred, startMute, startNode, startProxy } from '../support/nodes.ts'
 
-// All timeouts are far longer than the test timeout, so that only the event under test can end a stream.
+// All timeouts are far longer than the test timeout. This way, only the event being tested can end a stream.
 const patient = { keepaliveTimeMs: 600_000, keepaliveTimeoutMs: 600_000, connectTimeoutMs: 600_000 }
 
 /** Returns handlers that send a greeting on each stream. Also reports how those streams ended. */

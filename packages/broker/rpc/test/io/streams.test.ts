@@ -97,7 +97,7 @@ describe('a stream between two nodes', () => {
     expect(sent).toBe(4)
     expect(leader.writable).toBe(false)
 
-    // The follower is not listening, so flow control holds back the leader. Other calls on the connection still work.
+    // The follower is not reading, so flow control blocks the leader. Other calls on the connection still work.
     for (let round = 0; round < 20; round++) await connection.ping({ deadlineMs: 10_000 })
     expect(sent).toBeLessThan(100)
 

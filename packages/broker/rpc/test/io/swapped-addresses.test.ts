@@ -6,8 +6,8 @@ const deadlineMs = 60_000
 const limits = { connectTimeoutMs: deadlineMs }
 
 /**
- * Starts nodes 1 and 2 behind one host name. The name resolves to node 2 until the test corrects it. `reached` lists
- * the nodes that served a request.
+ * Starts nodes 1 and 2 behind one host name. The name resolves to node 2 until the test fixes the mapping. `reached`
+ * lists the nodes that served a request.
  */
 async function staleName() {
   const reached: number[] = []

@@ -1,4 +1,4 @@
-// The first bytes of a connection show whether it comes from a peer. Other connections are closed and reported.
+// The first bytes of a connection show whether it comes from a peer. If it does not, it is closed and reported.
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { afterEach, describe, expect, test } from '@jest/globals'
@@ -68,7 +68,7 @@ describe('a connection to the peer port', () => {
     socket.write(bytes.subarray(0, size))
     await new Promise((resolve) => setImmediate(resolve))
     socket.write(bytes.subarray(size))
-    // The server may send its own SETTINGS frame immediately. It can acknowledge ours only after reading it.
+    // The server may send its own SETTINGS frame immediately, but it cannot acknowledge our frame until it has read it.
     const responses = new Set<string>()
     let rest: Buffer = Buffer.alloc(0)
     for await (const chunk of socket) {
@@ -94,7 +94,7 @@ describe('a connection to the peer port', () => {
   test('does not delay shutdown if it has sent nothing', async () => {
     const { port } = await startServer()
     const socket = await dial(port)
-    // The server accepts the silent connection before it accepts the connection for this ping.
+    // The server accepts connections in order, so once this ping succeeds, it has accepted the silent connection too.
     await connectTo({ from: 2, to: 1, port }).ping({ deadlineMs: 10_000 })
     await Promise.all([once(socket, 'close'), server!.close()])
   })

@@ -137,8 +137,8 @@ export interface Proxy {
   /** Simulates a cut cable: all traffic stops, and neither side is notified. */
   freeze(): void
   /**
-   * Drops all traffic from the node to its clients. Any data that still reaches the node was therefore sent without
-   * waiting for a reply.
+   * Drops all traffic from the node to its clients. If data still reaches the node, the client must have sent it
+   * without waiting for a reply.
    */
   silenceNode(): void
   /** Drops all traffic from the clients to the node. */

@@ -12,7 +12,7 @@ export const GroupStateName = {
 } as const
 export type GroupStateName = (typeof GroupStateName)[keyof typeof GroupStateName]
 
-/** An assignment strategy that a member supports, with the member's metadata for the leader. */
+/** An assignment strategy that a member supports, and the metadata that the member provides to the leader. */
 export interface Protocol {
   readonly name: string
   readonly metadata: Buffer
@@ -31,11 +31,12 @@ export interface Member {
   assignment: Buffer
   awaitingJoin: RequestId<JoinGroupResponse> | undefined
   awaitingSync: RequestId<SyncGroupResponse> | undefined
-  /** True until the first JoinGroup completes. A new member can expire while waiting, in case its client is gone. */
+  /** True until the first JoinGroup completes. A new member can expire while it waits, as its client may be gone. */
   isNew: boolean
   /**
-   * The epoch that the member had before a downgrade from a consumer group, if that epoch differs from the generation.
-   * Until the member rejoins, it keeps using this epoch and no other member gets its partitions.
+   * The epoch that the member had before its consumer group was downgraded. Set only if that epoch differs from the
+   * generation. The member keeps using this epoch until it rejoins. Until then, its partitions are not assigned to any
+   * other member.
    */
   epochBefore: number | undefined
   /** The time at which a silent member's session expires. If the timer fires earlier, it is rescheduled. */
@@ -69,12 +70,12 @@ export function createMember(facts: MemberFacts): Member {
 }
 
 /**
- * A classic group (KIP-62, KIP-345) that has members or is about to get some. This is soft state, built from the
- * group's record when its partition is loaded. A group without members has only its records.
+ * A classic group (KIP-62, KIP-345) that has members or is about to have them. This is soft state. It is built from the
+ * group's record when the partition is loaded. A group without members exists only as records.
  *
- * Invariants: `leaderId` is a member, or undefined if there are none. `awaitingJoinCount` is the number of members with
- * awaitingJoin, and `protocolCounts` is the number of members that support each protocol. `staticMembers` has exactly
- * the members with an instance id. All ids in `pendingSync` are members.
+ * Invariants: `leaderId` is a member, or undefined if there are no members. `awaitingJoinCount` is the number of
+ * members with awaitingJoin. `protocolCounts` is the number of members that support each protocol. `staticMembers`
+ * contains exactly the members that have an instance id. All ids in `pendingSync` are members.
  */
 export interface ClassicGroup {
   readonly groupId: string
@@ -90,7 +91,10 @@ export interface ClassicGroup {
   readonly members: Map<string, Member>
   /** Member ids by group.instance.id. */
   readonly staticMembers: Map<string, string>
-  /** Expiry timers for pending members, which got an id with MEMBER_ID_REQUIRED (KIP-394) but have not joined yet. */
+  /**
+   * The expiry timers of pending members. A pending member has received an id in a MEMBER_ID_REQUIRED response
+   * (KIP-394) but has not joined yet.
+   */
   readonly pendingMembers: Map<string, number>
   /** Members that have joined the current generation and have not sent SyncGroup yet. */
   readonly pendingSync: Set<string>

@@ -36,7 +36,7 @@ export function groupMetadataRecord(
   return { type: 'group', group: group.groupId, value }
 }
 
-/** Builds the record of a group without a leader. A coordinator that loads this record starts a rebalance. */
+/** Builds the record for a group that has no leader. When a coordinator loads this record, it starts a rebalance. */
 export function leaderlessGroupRecord(group: ClassicGroup): GroupRecord {
   return groupMetadataRecord({ ...group, leaderId: undefined })
 }

@@ -47,7 +47,7 @@ export function join(context: GroupContext, input: JoinInput): void {
   else joinKnownMember(context, group, input)
 }
 
-/** A group without members resumes at its stored generation, even if its record has an uncommitted tombstone. */
+/** A group that has no members resumes at its stored generation, even if a tombstone for the group is pending. */
 function getOrCreateGroup(context: GroupContext, groupId: string): ClassicGroup {
   const known = context.state.classicGroups.get(groupId)
   if (known !== undefined) return known
@@ -133,8 +133,8 @@ function joinKnownMember(context: GroupContext, group: ClassicGroup, input: Join
 function rejoin(context: GroupContext, group: ClassicGroup, member: Member, input: JoinInput): void {
   const unchanged = sameProtocols(member.protocols, input.request.protocols)
   const leads = group.leaderId === member.memberId
-  // While the assignment is pending, resend the response, because the first one may have been lost. In a stable group,
-  // a leader rejoins to trigger a rebalance, for example after topics have changed.
+  // If the group is waiting for its assignment, resend the JoinGroup response, because the first one may have been
+  // lost. In a stable group, the leader rejoins in order to trigger a rebalance, for example after topics have changed.
   const isRetry =
     group.state === GroupStateName.completingRebalance || (group.state === GroupStateName.stable && !leads)
   if (unchanged && isRetry) return context.respond(input.requestId, joinSuccess(group, member))

@@ -79,7 +79,10 @@ export function disconnect(context: GroupContext, group: ClassicGroup, member: M
   cancelSession(context, member)
 }
 
-/** Holds the member's JoinGroup until the next generation. An earlier JoinGroup fails, because it was abandoned. */
+/**
+ * Holds the member's JoinGroup request until the next generation starts. Fails the member's previous JoinGroup request,
+ * which the client has abandoned.
+ */
 export function awaitJoin(
   context: GroupContext,
   group: ClassicGroup,

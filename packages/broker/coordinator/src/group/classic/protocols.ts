@@ -12,7 +12,7 @@ export function supportsProtocols(
   return protocols.some(({ name }) => (group.protocolCounts.get(name) ?? 0) === group.members.size)
 }
 
-/** Each member votes for its preferred protocol among those that all members support. In a tie, the first vote wins. */
+/** Each member votes for its preferred protocol among those that all members support. Ties go to the earliest vote. */
 export function selectProtocol(group: ClassicGroup): string {
   const votes = new Map<string, number>()
   for (const { protocols } of group.members.values()) {

@@ -121,7 +121,7 @@ function removeNotYetRejoined(context: GroupContext, group: ClassicGroup): void 
   }
 }
 
-/** If the leader has not rejoined, elects the first member that has. Returns false if no member has rejoined. */
+/** If the leader has not rejoined, elects the first member that did. Returns false if no member has rejoined. */
 function electJoinedLeader(group: ClassicGroup): boolean {
   const leader = group.leaderId === undefined ? undefined : group.members.get(group.leaderId)
   if (leader?.awaitingJoin !== undefined) return true
@@ -151,7 +151,7 @@ export function storeEmptyGroup(context: GroupContext, group: ClassicGroup): voi
   context.append([groupMetadataRecord(group)], { whenComplete: ({ state }) => forgetStoredGroup(state, groupId) })
 }
 
-/** Drops the soft state of an empty group whose record is committed. The record alone represents the Empty state. */
+/** Drops the soft state of an empty group once its record is committed. The record is all that an Empty group needs. */
 export function forgetStoredGroup({ classicGroups, groupMetadata }: GroupsState, groupId: string): void {
   const group = classicGroups.get(groupId)
   if (group?.state !== empty || group.pendingMembers.size > 0) return

@@ -17,7 +17,7 @@ export function joinFailure(errorCode: number, memberId: string): JoinGroupRespo
   }
 }
 
-/** Builds the response for the current generation. The leader also gets the list of members. */
+/** Builds the response for the current generation. The leader's response also includes the list of members. */
 export function joinSuccess(group: ClassicGroup, member: Member): JoinGroupResponse {
   const leads = group.leaderId === member.memberId
   return {

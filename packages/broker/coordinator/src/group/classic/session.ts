@@ -24,9 +24,9 @@ export function cancelSession(context: GroupContext, member: Member): void {
 }
 
 /**
- * Called when a member's session timer fires. Returns whether the session has expired. A member sends no heartbeats
- * while it waits for a rebalance, so its session is suspended until it gets a response. The exception is a new member,
- * which may have abandoned its request.
+ * Called when a member's session timer fires. Returns true if the session has expired. A member sends no heartbeats
+ * while it waits for a rebalance, so its session is suspended until it gets a response. This does not apply to a new
+ * member, because the client may have abandoned its request.
  */
 export function hasSessionExpired(context: GroupContext, group: ClassicGroup, member: Member): boolean {
   member.sessionTimer = undefined

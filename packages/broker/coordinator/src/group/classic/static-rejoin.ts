@@ -20,7 +20,7 @@ interface Replacement {
   readonly requestId: JoinInput['requestId']
   /** The old member. It is restored if the log rejects the change. */
   readonly replaced: Pick<Member, 'memberId' | 'protocols' | 'sessionTimeoutMs' | 'rebalanceTimeoutMs'>
-  /** The previous leader's id. Clients that cannot skip the assignment get this id and act as followers (KIP-814). */
+  /** The previous leader's id. Sending it makes a client act as a follower if it cannot skip assignment (KIP-814). */
   readonly leaderBefore: string
   readonly canSkipAssignment: boolean
 }
@@ -101,8 +101,9 @@ function onReplacementStored(context: GroupContext, replacement: Replacement, er
 }
 
 /**
- * A leader is instructed to skip the assignment. If its request version does not support that, the response names the old
- * member id as the leader. The member then acts as a follower and fetches its previous assignment.
+ * If the member is the leader, the response tells it to skip the assignment step. If the request version does not
+ * support that, the response reports the old member id as the leader. The member then acts as a follower and fetches
+ * its previous assignment.
  */
 function respondToRejoined(context: GroupContext, group: ClassicGroup, member: Member, replacement: Replacement): void {
   const leads = group.leaderId === member.memberId

@@ -13,7 +13,7 @@ import type { Rejection } from './responses.ts'
 import { hashTopics, type Members, type Regexes, sameSubscription, subscribedTopics } from './subscriptions.ts'
 import { computeTarget } from './target.ts'
 
-/** The sender of a heartbeat, or of a JoinGroup if the member uses the classic protocol. */
+/** Describes the member that sent a heartbeat or, with the classic protocol, a JoinGroup request. */
 interface MemberUpdate {
   readonly memberId: string
   /** The member as currently stored in the group. */
@@ -29,7 +29,8 @@ interface MemberUpdate {
 
 /**
  * Applies member and topic changes, and computes a new target assignment if anything changed. Then moves the member one
- * step towards its target. Returns the member's new assignment or an error. After an error, nothing has changed.
+ * step towards its target. Returns the member's new assignment or an error. If it returns an error, nothing was
+ * changed.
  */
 export function advanceMember(
   context: GroupContext,
@@ -42,7 +43,7 @@ export function advanceMember(
   return 'rejection' in target ? target : { current: reconcileMember(group, update, target) }
 }
 
-/** Whether the group, the topics and this member are all unchanged. If so, the other members can be skipped. */
+/** True if the group, the topics and this member are all unchanged. If so, the other members need not be checked. */
 function isQuiet(context: GroupContext, group: ConsumerGroup, { known, member }: MemberUpdate): boolean {
   return (
     known.member !== undefined &&
@@ -95,7 +96,7 @@ function membersAfter(group: ConsumerGroup, { memberId, known, member }: MemberU
   return members
 }
 
-/** Returns the group epoch. Bumps it first if members, subscriptions or topics have changed. */
+/** Returns the group epoch, after bumping it if members, subscriptions or topics have changed. */
 function updateEpoch(
   context: GroupContext,
   group: ConsumerGroup,
@@ -114,7 +115,7 @@ function updateEpoch(
   return epoch
 }
 
-/** Recomputes the target assignment if it is behind the group epoch. Returns this member's target assignment. */
+/** Recomputes the target assignment if it is older than the group epoch. Returns this member's target assignment. */
 function updateTarget(
   context: GroupContext,
   group: ConsumerGroup,

@@ -53,7 +53,7 @@ function onChangeStored(
   if (group === undefined && soft.pendingResponses === undefined) forgetConsumerGroup(context, groupId)
 }
 
-/** Drops the soft state of a group that no longer exists, or was replaced by a classic one. */
+/** Drops the soft state of a group that no longer exists or was replaced by a classic group. */
 function forgetConsumerGroup(context: GroupContext, groupId: string): void {
   const { sessions, rebalances, classicDeadlines } = context.softStateOf(groupId)
   sessions.endAll(context)

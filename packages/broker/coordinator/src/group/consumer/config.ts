@@ -7,7 +7,7 @@ type Setting = 'session.timeout.ms' | 'heartbeat.interval.ms'
 export const sessionTimeoutMs = (context: GroupContext, groupId: string): number =>
   groupSetting(context, groupId, 'session.timeout.ms')
 
-/** Returns a member's session timeout. A member that uses the classic protocol chooses its own. */
+/** Returns a member's session timeout. Members that use the classic protocol choose their own timeout. */
 export const sessionTimeoutOf = (
   context: GroupContext,
   groupId: string,
@@ -17,7 +17,7 @@ export const sessionTimeoutOf = (
 export const heartbeatIntervalMs = (context: GroupContext, groupId: string): number =>
   groupSetting(context, groupId, 'heartbeat.interval.ms')
 
-/** Returns the group's `consumer.…` override, clamped to the broker's limits. Defaults to `group.consumer.…`. */
+/** Returns the group's `consumer.…` override, clamped to the broker's limits, or else `group.consumer.…`. */
 function groupSetting({ settings, cluster }: GroupContext, groupId: string, name: Setting): number {
   const own = cluster.overrides(groupId).get(`consumer.${name}`)
   if (own === undefined || !Number.isInteger(Number(own))) return settings[`group.consumer.${name}`]
@@ -28,7 +28,7 @@ function groupSetting({ settings, cluster }: GroupContext, groupId: string, name
 
 type Direction = 'upgrade' | 'downgrade'
 
-/** Whether group.consumer.migration.policy allows converting a non-empty group in this direction. */
+/** Whether group.consumer.migration.policy allows a non-empty group to be converted in this direction. */
 export function allowsMigration(settings: GroupSettings, direction: Direction): boolean {
   const policy = settings['group.consumer.migration.policy']
   return policy === 'bidirectional' || policy === direction

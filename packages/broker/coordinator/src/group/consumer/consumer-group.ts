@@ -31,8 +31,8 @@ export const NEW_ASSIGNMENT: MemberAssignment = {
 /**
  * The hard state of one consumer group (KIP-848). Only `replay` changes it.
  *
- * Invariants: `owners` maps each owned partition to its one owner, even while revocation is pending. It has no other
- * entries. `instances` contains exactly the members that have an instance id.
+ * Invariants: `owners` maps each owned partition to its single owner, even while revocation is pending. `owners` has no
+ * other entries. `instances` contains exactly the members that have an instance id.
  */
 export class ConsumerGroup {
   readonly groupId: string
@@ -66,7 +66,7 @@ export class ConsumerGroup {
     return this.value.committed(ONLY) !== undefined
   }
 
-  /** Whether the group is deleted and would stay deleted after a rollback. */
+  /** True if the group is deleted and a rollback would not restore it. */
   get isVacant(): boolean {
     return [this.value, this.targetEpochs, this.members, this.current, this.target, this.regexes].every(
       (map) => map.isVacant
@@ -97,7 +97,7 @@ export class ConsumerGroup {
     return this.current.get(memberId) ?? NEW_ASSIGNMENT
   }
 
-  /** Returns the member that owns a partition, even if its revocation is pending. */
+  /** Returns the member that owns a partition. A member owns a partition until it has finished revoking it. */
   ownerOf(topicId: string, partition: number): string | undefined {
     return this.owners.get(ownerKey(topicId, partition))
   }

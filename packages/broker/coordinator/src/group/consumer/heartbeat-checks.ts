@@ -40,7 +40,7 @@ export function checkHeartbeat(
   return undefined
 }
 
-/** A joining member must send all its fields and must not own any partitions. */
+/** A member that is joining must send every field. It must not own any partitions yet. */
 function checkJoining(request: ConsumerGroupHeartbeatRequest): Rejection | undefined {
   const { rebalanceTimeoutMs, topicPartitions, subscribedTopicNames, subscribedTopicRegex } = request
   if (rebalanceTimeoutMs === -1) return invalidHeartbeat('a joining member must provide its rebalance timeout')

@@ -25,7 +25,7 @@ import { heartbeatResponse, heartbeatFailure, rejection, type Rejection } from '
 import { cancelMemberTimers, extendConsumerSession, updateRebalanceTimer } from './sessions.ts'
 import { normalizedNames } from './subscriptions.ts'
 
-/** ConsumerGroupHeartbeat (key 68): a member joins, stays alive, changes its subscription or leaves (KIP-848). */
+/** ConsumerGroupHeartbeat (key 68). Handles joins, leaves, subscription changes and plain heartbeats (KIP-848). */
 export function consumerHeartbeat(context: GroupContext, input: ConsumerGroupHeartbeatInput): void {
   const { requestId, version } = input
   const { settings } = context
@@ -109,7 +109,7 @@ interface OpenedGroup {
   readonly classic?: ClassicGroup
 }
 
-/** Returns the group for a joining member. Creates the group, or converts the classic group, if necessary. */
+/** Returns the group that a member is joining. If necessary, creates the group or converts it from a classic group. */
 function openGroup(
   context: GroupContext,
   { groupId, memberEpoch }: ConsumerGroupHeartbeatRequest
@@ -157,7 +157,7 @@ function updatedMember(
   }
 }
 
-/** Includes the assignment if it has changed, or if a full request suggests that the member has lost it. */
+/** Includes the assignment if it has changed, or if the member sent a full request and may have lost it. */
 function success(
   context: GroupContext,
   request: ConsumerGroupHeartbeatRequest,

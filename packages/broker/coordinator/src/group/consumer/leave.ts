@@ -35,7 +35,7 @@ export function leaveConsumerGroup(context: GroupContext, { request, requestId }
   else fenceMembers(context, group, [memberId], { cause: 'left', responses })
 }
 
-/** The member keeps its partitions until its session expires. Partitions pending revocation are released now. */
+/** The member keeps its partitions until its session expires. Any that it was revoking are released immediately. */
 function leaveTemporarily(
   context: GroupContext,
   group: ConsumerGroup,

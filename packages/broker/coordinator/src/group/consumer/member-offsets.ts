@@ -7,8 +7,8 @@ import type { ConsumerGroup } from './consumer-group.ts'
 const MEMBER_EPOCH_VERSION = 9
 
 /**
- * Checks whether a member may commit offsets with this epoch. Returns NONE if so. A member with an old epoch may have
- * lost partitions and must send a heartbeat first. Any client may commit for an empty group.
+ * Returns NONE if the member may commit offsets with this epoch. A member with an old epoch may have lost partitions,
+ * so it must send a heartbeat before it commits. Any client may commit offsets for an empty group.
  */
 export function checkCommitOfMember(
   context: GroupContext,
@@ -29,7 +29,7 @@ export function checkCommitOfMember(
   return memberEpoch === group.currentOf(memberId).memberEpoch ? ErrorCode.NONE : ErrorCode.STALE_MEMBER_EPOCH
 }
 
-/** Returns NONE if the member may fetch offsets with this epoch. Admin clients send no member id and also get NONE. */
+/** Returns NONE if the member may fetch offsets with this epoch, or if there is no member id (an admin client). */
 export function checkFetchOfMember(
   group: ConsumerGroup,
   { memberId, memberEpoch }: { readonly memberId: string | null; readonly memberEpoch: number }

@@ -7,7 +7,7 @@ import { isKnownState } from './reconcile.ts'
 import type { ConsumerMember, MemberAssignment } from './records.ts'
 import { rejection, type Rejection } from './responses.ts'
 
-/** The sender of a heartbeat, as stored in the group. */
+/** The member that sent a heartbeat, as it is stored in the group. */
 export interface KnownMember {
   /** Undefined for a new member. */
   readonly member: ConsumerMember | undefined
@@ -48,9 +48,10 @@ export function identify(
 }
 
 /**
- * A joining member owns no partitions yet. An existing member may join again, for example after being fenced, and keeps
- * its assignment. A static member replaces its previous instance once that instance has left. A previous instance that
- * used the classic protocol is replaced immediately, because it does not announce that it is leaving.
+ * A joining member owns no partitions yet. An existing member may join again, for example after being fenced. It then
+ * keeps its assignment. A static member replaces its previous instance once that instance has left. If the previous
+ * instance used the classic protocol, it is replaced immediately, because classic static members do not announce that
+ * they are leaving.
  */
 function identifyJoining(
   group: ConsumerGroup,
@@ -70,7 +71,7 @@ function identifyJoining(
   return { member: group.members.get(owner), current: { ...NEW_ASSIGNMENT, assigned }, replaces: owner }
 }
 
-/** A member that missed its latest epoch may use the previous one, as long as it claims only assigned partitions. */
+/** A member that missed an epoch bump may use its previous epoch, provided that it claims only assigned partitions. */
 function checkEpoch(
   current: MemberAssignment,
   { memberEpoch, topicPartitions }: ConsumerGroupHeartbeatRequest

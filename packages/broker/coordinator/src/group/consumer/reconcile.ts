@@ -8,7 +8,7 @@ interface ReconcileInput {
   readonly targetEpoch: number
   /** The partitions that the member says it owns, or null if they are unchanged. */
   readonly owned: Assignment | null
-  /** Whether another member owns a partition, even if its revocation is pending. */
+  /** Whether another member owns a partition. This includes a partition that the other member is still revoking. */
   readonly isTaken: (topicId: string, partition: number) => boolean
 }
 

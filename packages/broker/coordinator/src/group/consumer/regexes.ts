@@ -12,9 +12,9 @@ interface UpdatedRegexes {
 }
 
 /**
- * Updates the topics that match the group's regular expressions after `member` has changed. A new expression is matched
- * against all topics. An existing expression is matched only against topics that were created or deleted. Only topics
- * that this member is authorized to see can match. Unused expressions are deleted.
+ * Updates the set of topics that match the group's regular expressions. Called after `member` has changed. A new
+ * expression is matched against all topics. An existing expression is matched only against topics that were created or
+ * deleted. A topic can match only if this member is authorized to see it. Unused expressions are deleted.
  */
 export function updateRegexes(
   context: GroupContext,

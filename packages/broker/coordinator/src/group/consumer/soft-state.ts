@@ -24,7 +24,7 @@ export interface ConsumerSoftState {
   readonly sessions: MemberSessions<ConsumerSessionTimer>
   /** The rebalance timers of members that have to revoke partitions. */
   readonly rebalances: Map<string, number>
-  /** For each classic member, the request that it must send next and the timer for that deadline. */
+  /** For each classic member, the request that it must send next and the timer that enforces the deadline. */
   readonly classicDeadlines: Map<string, ClassicDeadline>
   /** The number of topic changes that the group epoch already reflects. */
   topicChangesSeen: number

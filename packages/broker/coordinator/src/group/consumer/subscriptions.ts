@@ -24,7 +24,8 @@ export function subscribedTopics(members: Members, regexes: Regexes): ReadonlySe
   const names = new Set<string>()
   let last: ConsumerMember | undefined
   for (const member of members.values()) {
-    // Skip repeated subscriptions. A group may have thousands of members, which usually subscribe to the same topics.
+    // Skip duplicate subscriptions. A group may have thousands of members, and they usually subscribe to the same
+    // topics.
     if (last !== undefined && sameSubscription(last, member)) continue
     last = member
     for (const name of topicsOf(member, regexes)) names.add(name)

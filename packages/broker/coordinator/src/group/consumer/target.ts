@@ -39,7 +39,7 @@ export function computeTarget(input: TargetInput): Target {
   return { assignor, assignments, records }
 }
 
-/** Returns the assignor requested by the most members. On a tie, the one listed first in the config wins. */
+/** Returns the assignor that the most members requested. In a tie, the assignor listed first in the config wins. */
 export function chooseAssignor(members: Iterable<ConsumerMember>, configured: readonly string[]): string {
   const votes = new Map<string, number>()
   for (const { serverAssignor } of members) {

@@ -10,7 +10,7 @@ export function onConsumerSessionTimer(context: GroupContext, groupId: string, m
   fenceMembers(context, group, [memberId], { cause: 'session timeout' })
 }
 
-/** Called at the rebalance timeout. A member that still has partitions to revoke is removed. */
+/** Called when the rebalance timeout expires. Removes the member if it still has partitions to revoke. */
 export function onConsumerRebalanceTimer(
   context: GroupContext,
   { groupId, memberId, memberEpoch }: ConsumerRebalanceTimer

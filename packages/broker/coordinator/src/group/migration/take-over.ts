@@ -10,7 +10,7 @@ import type { GroupContext } from '../context.ts'
 import { dissolveClassicGroup } from './dissolve.ts'
 import { downgradeGroup, shouldDowngrade } from './downgrade.ts'
 
-/** Whether a static classic member is replacing the last consumer protocol member. This causes a downgrade. */
+/** True if a static classic member replaces the last member that uses the consumer protocol, causing a downgrade. */
 export function takesOverFromLast(context: GroupContext, group: ConsumerGroup, request: JoinGroupRequest): boolean {
   const owner = ownerOf(group, request)
   if (owner === undefined || group.members.get(owner)!.classicMemberMetadata !== null) return false
@@ -20,7 +20,7 @@ export function takesOverFromLast(context: GroupContext, group: ConsumerGroup, r
 
 /**
  * Drops the replaced member and converts the consumer group into a classic group. If no other members remain, the
- * consumer group is deleted instead. The joining member enters the classic group as a new member.
+ * consumer group is deleted instead. The member that is joining becomes a new member of the classic group.
  */
 export function takeOverFromLast(context: GroupContext, group: ConsumerGroup, request: JoinGroupRequest): void {
   const memberId = ownerOf(group, request)!
@@ -50,7 +50,7 @@ export function replaceConsumerGroup(context: GroupContext, group: ConsumerGroup
   })
 }
 
-/** Removes the classic group if the log rejected the deletion of the consumer group. */
+/** If the log rejected the deletion of the consumer group, removes the classic group that replaced it. */
 function onConsumerGroupReplaced(context: GroupContext, groupId: string, errorCode: number): void {
   const group = context.state.consumerGroups.get(groupId)
   if (group === undefined) context.state.consumerSoftState.delete(groupId)

@@ -27,9 +27,9 @@ interface ConvertedMember {
 }
 
 /**
- * Returns either an error or the records that convert a classic group into a consumer group. Called when a member joins
- * with the consumer protocol. The existing members keep their assignments and continue to use the classic protocol. The
- * generation becomes their epoch.
+ * Returns the records that convert a classic group into a consumer group, or an error. Called when a member joins with
+ * the consumer protocol. The existing members keep their assignments and continue to use the classic protocol. The
+ * group's generation becomes their member epoch.
  */
 export function convertClassicGroup(
   context: GroupContext,
@@ -65,11 +65,11 @@ export function convertClassicGroup(
   return { records }
 }
 
-/** Members with an assignment come first, because assignments take precedence over claims of ownership. */
+/** Members that have an assignment come first, because it takes precedence over what other members claim to own. */
 const assignedFirst = ({ members }: ClassicGroup): readonly Member[] =>
   [...members.values()].sort((left, right) => Number(right.assignment.length > 0) - Number(left.assignment.length > 0))
 
-/** Returns a function that filters out partitions already claimed by an earlier member. */
+/** Returns a function that removes any partitions that an earlier member has already claimed. */
 function createClaims(): (wanted: Assignment) => Assignment {
   const claimed = new Map<string, Set<number>>()
   return (wanted) =>
@@ -134,7 +134,7 @@ export function becomeConsumerGroup(context: GroupContext, classic: ClassicGroup
   context.emit({ type: 'group-migrated', group: groupId, to: 'consumer', epoch: generation, memberCount: members.size })
 }
 
-/** Called when the log rejects the conversion. Restores the classic group, whose members must rejoin. */
+/** Called when the log rejects the conversion. Restores the classic group. Its members must then rejoin. */
 export function restoreAfterUpgrade(context: GroupContext, classic: ClassicGroup): void {
   if (context.state.classicGroups.has(classic.groupId)) return
   classic.pendingMembers.clear()

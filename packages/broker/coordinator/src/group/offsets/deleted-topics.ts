@@ -4,7 +4,7 @@ import type { CommittedOffset, GroupRecord } from '../records.ts'
 import { appendTombstones, offsetTombstones } from '../tombstones.ts'
 import type { ClusterView } from '../cluster-view.ts'
 
-/** Whether a committed offset belongs to a deleted topic. A new topic with the same name has a different id. */
+/** Whether a committed offset belongs to a deleted topic. If the topic was recreated, its id no longer matches. */
 export function isOfDeletedTopic({ topics }: ClusterView, { topicId }: CommittedOffset): boolean {
   return topicId !== ZERO_TOPIC_ID && topics.nameOf(topicId) === undefined
 }

@@ -26,9 +26,9 @@ export function commitOffsets(context: GroupContext, { request, requestId, versi
 }
 
 /**
- * Checks whether the client may commit. Members need the current generation. They cannot commit after joining until
- * they have received the assignment. If the group is empty, any client may commit with generation -1. Admin clients and
- * consumers without group management do this. Members of consumer groups (KIP-848) need their member epoch.
+ * Checks whether the client may commit. A member must use the current generation. After joining, it cannot commit until
+ * it has received its assignment. If the group is empty, any client may commit with generation -1. Admin clients and
+ * consumers without group management do this. A member of a consumer group (KIP-848) must use its member epoch.
  */
 function validateCommit(context: GroupContext, request: OffsetCommitRequest, version: number): ErrorCode {
   const { groupId, memberId, groupInstanceId, generationIdOrMemberEpoch: generation } = request

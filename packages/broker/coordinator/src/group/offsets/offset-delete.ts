@@ -56,7 +56,7 @@ function subscriptionsOf({ state }: GroupContext, groupId: string): (topic: stri
   return (topic) => group !== undefined && group.members.size > 0 && isSubscribedTo(group, topic)
 }
 
-/** If the group has members, they must be consumers, because the subscriptions of other clients are unknown. */
+/** If the group has members, they must be consumers. The coordinator cannot read other clients' subscriptions. */
 function validate(context: GroupContext, groupId: string): ErrorCode {
   const type = groupTypeOf(context.state, groupId)
   if (type !== 'classic') return type === 'consumer' ? ErrorCode.NONE : ErrorCode.GROUP_ID_NOT_FOUND

@@ -11,10 +11,10 @@ interface PendingOffset {
 }
 
 /**
- * Offsets of open transactions, by producer. Clients do not see them until the transaction is committed.
+ * The offsets in open transactions, by producer. Clients do not see them until the transaction is committed.
  *
- * Invariant: a partition's pending offsets come later in the log than its committed offset. A pending offset that comes
- * earlier is dropped, because it would have no effect even if its transaction committed.
+ * Invariant: a partition's pending offsets come later in the log than its committed offset. Any earlier pending offset
+ * is dropped, because it would have no effect even if its transaction committed.
  */
 export class PendingOffsets {
   private readonly byProducer: VersionedMap<number, readonly PendingOffset[]>
@@ -45,9 +45,9 @@ export class PendingOffsets {
   }
 
   /**
-   * Whether a partition's committed offset may still change. It may change from the time an offset becomes pending
-   * until the transaction marker is committed to the log. The producer may learn that its transaction succeeded before
-   * the marker is committed.
+   * Whether a partition's committed offset may still change. This is the case from the time that an offset becomes
+   * pending until the transaction marker is committed to the log. The producer may learn that its transaction succeeded
+   * before the marker is committed.
    */
   isUndecided(key: OffsetKey): boolean {
     return this.has(key) || this.counts.committed(key.group)?.has(partitionText(key)) === true
@@ -58,7 +58,7 @@ export class PendingOffsets {
     return this.counts.has(group) || this.counts.committed(group) !== undefined
   }
 
-  /** The partitions of a group that have pending offsets, without duplicates. */
+  /** Returns the group's partitions that have pending offsets. Each partition is listed once. */
   keysOf(group: string): readonly OffsetKey[] {
     return Array.from(this.counts.get(group)?.keys() ?? [], (text) => {
       const end = text.lastIndexOf(' ')
@@ -89,7 +89,7 @@ export class PendingOffsets {
     return records
   }
 
-  /** Drops a partition's pending offsets. Called when its offset is deleted or is committed outside a transaction. */
+  /** Drops a partition's pending offsets. Called on an offset deletion or a non-transactional offset commit. */
   drop(key: OffsetKey): void {
     this.dropBefore(key, this.nextOrder)
   }

@@ -4,7 +4,7 @@ import { spread } from './spread.ts'
 
 export type ShareAssignorMember = Omit<AssignorMember, 'instanceId'>
 
-/** Gives each partition to at least one subscriber. The result does not depend on the order of the input. */
+/** Assigns each partition to at least one subscriber. The result does not depend on the order of the input. */
 type ShareAssignor = (members: readonly ShareAssignorMember[], partitions: Assignment) => Map<string, Assignment>
 
 /** A set of topics that have the same subscribers. */
@@ -16,8 +16,9 @@ interface Pool {
 type Partition = readonly [topicId: string, partition: number]
 
 /**
- * Kafka's "simple" assignor. Each partition gets one member, or each member gets one partition if members outnumber
- * partitions. Balance takes priority over stickiness. Topics with different subscribers are assigned separately.
+ * Kafka's "simple" assignor. Each partition is assigned to one member. If there are more members than partitions, each
+ * member gets one partition. Balance takes priority over stickiness. Topics with different subscribers are assigned
+ * separately.
  */
 const assignSimply: ShareAssignor = (members, partitions) => {
   const given = new Map(members.map(({ memberId }): [string, Partition[]] => [memberId, []]))
@@ -46,7 +47,7 @@ function poolsOf(members: readonly ShareAssignorMember[], partitions: Assignment
   return pools.values()
 }
 
-/** Spreads the partitions across the members, or the members across the partitions if there are more members. */
+/** Spreads the partitions across the members. If members outnumber partitions, spreads the members instead. */
 function pair({ members, partitions: topics }: Pool): (readonly [ShareAssignorMember, Partition])[] {
   const partitions: readonly Partition[] = [...partitionsIn(topics)]
   const indexes = new Map(partitions.map((partition, index) => [partition.join(), index]))
@@ -61,7 +62,7 @@ function pair({ members, partitions: topics }: Pool): (readonly [ShareAssignorMe
   return spread(holders, members.length).map((member, partition) => [members[member]!, partitions[partition]!])
 }
 
-/** Assigns every partition to every subscriber, so that an idle member can take over work from slow or dead ones. */
+/** Assigns every partition to every subscriber, so that an idle member can take over from a slow or dead member. */
 const assignAll: ShareAssignor = (members, partitions) =>
   new Map(
     members.map(({ memberId, topicIds }) => [memberId, new Map([...partitions].filter(([id]) => topicIds.has(id)))])

@@ -13,8 +13,8 @@ const RETRY_MS_MAX = 10_000
 const REJECTION_BACKOFF_MS = 1000
 
 /**
- * Appends a change to a share group. A large target assignment takes several appends. If only some of them are
- * committed, the target epoch is never stored, so the next heartbeat recomputes the assignment.
+ * Appends a change to a share group. A large target assignment is split across several appends. If only some of them
+ * are committed, the target epoch is never stored, so the next heartbeat recomputes the assignment.
  */
 export function appendShareChange(
   context: GroupContext,
@@ -49,7 +49,7 @@ function split(records: readonly ShareRecord[]): readonly (readonly ShareRecord[
   return parts
 }
 
-/** The rollback may have restored members and states. The members need sessions, and the states must be rechecked. */
+/** The rollback may have restored members and share state. Restart their sessions and check the state again. */
 function onRejected(context: GroupContext, groupId: string, errorCode: number): void {
   const group = context.state.shareGroups.get(groupId)
   if (group === undefined) return
@@ -60,7 +60,7 @@ function onRejected(context: GroupContext, groupId: string, errorCode: number): 
   planUpkeep(context, groupId, REJECTION_BACKOFF_MS)
 }
 
-/** Starts a session for each member that has none, after a failover or a rollback. */
+/** After a failover or a rollback, starts a session for each member that does not have one. */
 export function watchShareMembers(context: GroupContext, { groupId, members }: ShareGroup): void {
   const { sessions } = context.shareSoftStateOf(groupId)
   const timeoutMs = shareConfigOf(context, groupId)['share.session.timeout.ms']

@@ -12,8 +12,8 @@ import { firstFailure, startJob, waitForJob } from './state-jobs.ts'
 import { topicsWithState } from './state-partitions.ts'
 
 /**
- * DeleteGroups (key 42) for a share group. Deletes the group's states first, then the group itself. If the request is
- * interrupted, the states are still deleted, but the empty group remains until the request is repeated.
+ * DeleteGroups (key 42) for a share group. Deletes the group's share state first, then the group itself. If the request
+ * is interrupted, the state is still deleted, but the empty group remains until the request is retried.
  */
 export function deleteShareGroup(context: GroupContext, input: DeleteGroupInput): void {
   const { groupId, requestId } = input

@@ -15,7 +15,7 @@ interface Deletion {
 
 type FinishedDeletion = Deletion & { readonly outcomes: readonly CallOutcome[] }
 
-/** Returns the records and calls that delete all states of these topics. The records do not list partitions. */
+/** Returns the records and calls that delete all share state for these topics. The records do not list partitions. */
 export function deletionOf(context: GroupContext, group: ShareGroup, topicIds: ReadonlySet<string>): Deletion {
   const { topics } = context.cluster
   const partitions = partitionsOfTopics(topics, namesOf(topics, topicIds))
@@ -26,13 +26,13 @@ export function deletionOf(context: GroupContext, group: ShareGroup, topicIds: R
   }
 }
 
-/** Returns the error for each topic whose state may not have been deleted. */
+/** Returns an error for each topic whose state may still exist. */
 export function deletionFailures({ calls, outcomes }: FinishedDeletion): ReadonlyMap<string, CallOutcome> {
   const byTopic = calls.map(({ topicId }, index) => [topicId, outcomes[index]!] as const)
   return new Map(byTopic.filter(([, { errorCode }]) => errorCode !== ErrorCode.NONE))
 }
 
-/** Returns records that remove the topics whose states are fully deleted. Deletion is retried for the other topics. */
+/** Returns records that remove each topic whose state is fully deleted. For other topics, the deletion is retried. */
 export function recordsAfterDeletion(
   context: GroupContext,
   group: ShareGroup,

@@ -32,7 +32,7 @@ export function describeShareGroup(context: GroupContext, { groupId, requestId }
   })
 }
 
-/** As with OffsetFetch, a group that does not exist simply has no offsets, and this is not an error. */
+/** As with OffsetFetch, it is not an error if the group does not exist. Such a group simply has no offsets. */
 export function listSharePartitions(context: GroupContext, { groupId, requestId }: SharePartitionsInput): void {
   const partitions = context.state.shareGroups.committed(groupId)?.committed.states.initialized ?? NO_PARTITIONS
   context.respond(requestId, partitions)

@@ -9,7 +9,7 @@ import type { ShareGroup } from './share-group.ts'
 import { withNames } from './state-partitions.ts'
 
 interface Change {
-  /** The member that joins, changes or leaves. `value` is null if the member leaves. */
+  /** The member that is joining, changing or leaving. `value` is null if the member is leaving. */
   readonly member?: { readonly memberId: string; readonly value: ShareMember | null }
   readonly states?: StatePartitions
 }
@@ -40,12 +40,12 @@ export function nextEpoch(context: GroupContext, group: ShareGroup, change: Chan
   return { epoch, target, records }
 }
 
-/** Whether the topics or the group's config have changed since its target assignment was computed. */
+/** Whether the topics or the group's config have changed since the group's target assignment was computed. */
 export function isOutdated(context: GroupContext, group: ShareGroup): boolean {
   if (group.targetEpoch < group.epoch) return true
   const soft = context.shareSoftStateOf(group.groupId)
   const assignor = assignorOf(shareConfigOf(context, group.groupId))
-  // Thanks to this check, most heartbeats do not have to look at the other members.
+  // This check lets most heartbeats skip looking at the other members.
   const inputs = `${group.epoch} ${context.state.topicChanges} ${assignor}`
   if (soft.checkedInputs === inputs) return false
   if (hashOf(assignor, assignorInput(context, group, {}).partitions) !== group.metadataHash) return true
@@ -64,7 +64,7 @@ function changeRecords({ cluster }: GroupContext, group: string, { member: chang
   return [...records, { type: 'share-member', group, member, value }]
 }
 
-/** Returns the members with a change applied, and the assignable (initialized) partitions of their topics. */
+/** Returns the members after a change is applied, and the initialized partitions of their topics. */
 function assignorInput(
   { cluster: { topics } }: GroupContext,
   group: ShareGroup,

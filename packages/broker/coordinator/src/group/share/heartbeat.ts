@@ -14,7 +14,7 @@ import type { ShareMember } from './records.ts'
 import type { ShareGroup } from './share-group.ts'
 import { waitForJob } from './state-jobs.ts'
 
-/** ShareGroupHeartbeat (key 76): a member joins, stays alive, changes its subscription or leaves (KIP-932). */
+/** ShareGroupHeartbeat (key 76). Handles joins, leaves, subscription changes and plain heartbeats (KIP-932). */
 export function shareHeartbeat(context: GroupContext, input: ShareHeartbeatInput): void {
   const { request, requestId } = input
   const { groupId, memberId, memberEpoch } = request

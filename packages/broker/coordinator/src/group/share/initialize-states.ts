@@ -17,8 +17,9 @@ export interface PartitionStart {
 }
 
 /**
- * Returns the records and calls needed to create or replace states. Each attempt uses a new group epoch as its state
- * epoch. The new epoch fences earlier attempts that arrive late. It also fences leaders that have read the old state.
+ * Returns the records and calls that are needed to create or replace share state. Each attempt uses a new group epoch
+ * as its state epoch. The new epoch fences earlier attempts that arrive late. It also fences leaders that have read the
+ * old state.
  */
 export function initializationOf(
   context: GroupContext,
@@ -32,7 +33,7 @@ export function initializationOf(
   return { records, calls: starts.map(({ startOffset, ...key }) => ({ ...key, start: { stateEpoch, startOffset } })) }
 }
 
-/** Marks a partition as initialized if its state now exists, and then assigns the partition. */
+/** If a partition's state now exists, marks the partition as initialized and assigns it. */
 export function recordsAfterInitialization(
   context: GroupContext,
   group: ShareGroup,

@@ -11,7 +11,7 @@ interface Removal {
   readonly responses?: readonly CommittedResponse[]
 }
 
-/** Removes a member. The other members get its partitions with their next heartbeats. */
+/** Removes a member. The remaining members receive its partitions on their next heartbeats. */
 export function removeShareMember(context: GroupContext, group: ShareGroup, removal: Removal): void {
   const { groupId } = group
   const { memberId, cause, responses = [] } = removal

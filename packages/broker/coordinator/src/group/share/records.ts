@@ -4,7 +4,7 @@ import type { ConsumerGroupValue, OfGroup, OfMember } from '../consumer/records.
 
 export type ShareMember = ShareGroupMemberMetadataValue
 
-/** The assignment last sent to a member. Partitions are shared, so nothing has to be revoked first. */
+/** The assignment that was last sent to a member. Partitions are shared, so they never have to be revoked. */
 export interface ShareAssignment {
   readonly memberEpoch: number
   /** A member still uses this epoch if it missed the response that carried its latest epoch. */
@@ -14,7 +14,7 @@ export interface ShareAssignment {
 
 /** The partitions for which a group has state on the share coordinators. The three sets are disjoint. */
 export interface StatePartitions {
-  /** Partitions whose state may not exist yet. Excludes partitions that were added after the group subscribed. */
+  /** The partitions whose state may not exist yet, except those that were added after the group subscribed. */
   readonly initializing: Assignment
   /** The partitions whose share state exists. Only these partitions are assigned to members. */
   readonly initialized: Assignment

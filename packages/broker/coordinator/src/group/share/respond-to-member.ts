@@ -26,7 +26,7 @@ export function isMissingStates({ cluster }: GroupContext, { states }: ShareGrou
   })
 }
 
-/** Moves a member to its target assignment, and responds after the commit. `next` is set if the member changed. */
+/** Moves a member to its target assignment. Responds once that is committed. `next` is set if the member changed. */
 export function respondToMember(
   context: GroupContext,
   group: ShareGroup,
@@ -94,6 +94,6 @@ export function sendHeldResponse(context: GroupContext, input: HeldResponseInput
   const group = context.state.shareGroups.get(groupId)
   const member = group?.members.get(memberId)
   if (group !== undefined && member !== undefined) return respondToMember(context, group, input, { member })
-  // The log rejected the member, or the member has left in the meantime.
+  // The log rejected the member's records, or the member has left in the meantime.
   context.respond(input.requestId, heartbeatFailure(rejectionOf(ErrorCode.COORDINATOR_NOT_AVAILABLE)))
 }

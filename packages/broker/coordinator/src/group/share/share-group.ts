@@ -16,11 +16,11 @@ export type ShareStateName = (typeof ShareStateName)[keyof typeof ShareStateName
 export const shareStateOf = (memberCount: number): ShareStateName =>
   memberCount === 0 ? ShareStateName.empty : ShareStateName.stable
 
-/** The hard state of a share group (KIP-932), changed only by `replay`. Its records may be replayed in any order. */
+/** The hard state of a share group (KIP-932). Only `replay` changes it. Records may be replayed in any order. */
 export class ShareGroup {
   readonly groupId: string
   readonly members: VersionedMap<string, ShareMember>
-  /** Each member's current assignment. A member has none while its first response is still being delayed. */
+  /** Each member's current assignment. A member has no assignment while its first response is being delayed. */
   readonly current: VersionedMap<string, ShareAssignment>
   readonly target: VersionedMap<string, Assignment>
   private readonly value: VersionedMap<number, ConsumerGroupValue>
@@ -71,7 +71,7 @@ export class ShareGroup {
     return this.partitions.get(ONLY) ?? NO_STATES
   }
 
-  /** The epochs and partition states according to committed records only. */
+  /** The epochs and partition states, based on committed records only. */
   get committed(): Pick<ShareGroup, 'epoch' | 'targetEpoch' | 'states'> {
     return {
       epoch: this.value.committed(ONLY)?.epoch ?? FIRST_EPOCH,

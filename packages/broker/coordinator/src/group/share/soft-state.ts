@@ -22,9 +22,9 @@ export interface ShareSoftState {
   readonly sessions: MemberSessions<GroupInput>
   /** Heartbeats whose responses are delayed until the member's partitions are initialized. Keyed by member id. */
   readonly held: Map<string, { readonly timer: number; readonly input: HeldResponseInput }>
-  /** The state change in progress. A group has at most one. */
+  /** The state change that is in progress. A group runs at most one at a time. */
   job: RunningJob | undefined
-  /** Requests waiting for the job to end. */
+  /** The requests that are waiting for the job to end. */
   readonly waiting: GroupInput[]
   upkeepTimer: number | undefined
   /** The number of consecutive failed jobs, and the last error message. */

@@ -9,7 +9,7 @@ export interface StateCall {
   readonly start?: Parameters<ShareStates['initialize']>[1]
 }
 
-/** The share coordinator calls that the core requests for one group. */
+/** The calls that the core wants to make to the share coordinators for one group. */
 export interface StateTask {
   readonly type: 'share-task'
   readonly group: string

@@ -14,11 +14,11 @@ const JOB_TIMEOUT_MS = 30_000
 const WAITING_MAX = 1000
 
 /**
- * Changes a group's states on the share coordinators. A group runs one job at a time, because concurrent jobs would
- * fence each other or replace a state that members are already using.
+ * A job that changes a group's state on the share coordinators. A group runs one job at a time, because concurrent jobs
+ * would fence each other or replace state that members are already using.
  */
 interface StateJob {
-  /** These records are committed before any call is made, so that another coordinator can resume the job. */
+  /** These records are committed before the job makes any calls, so that another coordinator can resume the job. */
   readonly records: readonly ShareRecord[]
   readonly calls: readonly StateCall[]
   readonly finish: (context: GroupContext, group: ShareGroup, outcomes: readonly CallOutcome[]) => void
@@ -61,7 +61,7 @@ export function onTaskDone(context: GroupContext, { task, outcomes }: TaskDoneIn
   endJob(context, groupId)
 }
 
-/** Records the job's result. A repeated failure is reported only once. */
+/** Stores the job's result. A repeated failure is reported only once. */
 function noteFailure(context: GroupContext, groupId: string, failed: Rejection | undefined): void {
   const soft = context.shareSoftStateOf(groupId)
   const before = soft.failure
@@ -86,7 +86,7 @@ function endJob(context: GroupContext, groupId: string): void {
   planUpkeep(context, groupId)
 }
 
-/** Queues a request for a retry after the group's current job. Returns false if no job is running. */
+/** Queues a request to be retried when the group's current job finishes. Returns false if no job is running. */
 export function waitForJob(
   context: GroupContext,
   groupId: string,

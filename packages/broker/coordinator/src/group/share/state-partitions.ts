@@ -32,7 +32,7 @@ export const knowsTopic = ({ initializing, initialized }: StatePartitions, topic
 
 /**
  * If a topic is new to the group, marks all its partitions as initializing. Partitions that are added to the topic
- * later are never marked, so they can be recognized even after a coordinator change.
+ * later are never marked. This way, even a new coordinator can tell that they were added later.
  */
 export function addNewTopics(states: StatePartitions, topics: Assignment): StatePartitions {
   const met = filterPartitions(topics, (topicId) => () => !knowsTopic(states, topicId))
@@ -63,7 +63,7 @@ export function forgetTopics(states: StatePartitions, matches: (topicId: string)
   }
 }
 
-/** Converts partitions to their stored form. Deleted topics are omitted; the share coordinators drop their states. */
+/** Converts partitions to their stored form. Omits deleted topics, because the share coordinators drop their state. */
 export function withNames(states: StatePartitions, topics: TopicsView): NamedStatePartitions {
   const topicNames = new Map<string, string>()
   for (const topicId of topicsWithState(states)) {

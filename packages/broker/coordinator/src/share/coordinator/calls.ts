@@ -32,7 +32,7 @@ const newerState = withoutState(ErrorCode.FENCED_STATE_EPOCH, 'The state of the 
 const newerLeader = withoutState(ErrorCode.FENCED_LEADER_EPOCH, 'The partition has a newer leader')
 const invalidBatch = withoutState(ErrorCode.INVALID_REQUEST, 'A state batch has invalid offsets, state or count')
 
-/** Replaces the state. A retry changes nothing, because leaders may have advanced the state since the first attempt. */
+/** Replaces the state. A retry is a no-op, because leaders may have updated the state since the first attempt. */
 export function initialize({ shard, now }: ShareContext, input: InputOf<'initialize'>): ShareEffect[] {
   const { requestId, key, stateEpoch, startOffset } = input
   if (!shard.partitionExists(key)) return respond(requestId, unknownPartition)
@@ -55,8 +55,8 @@ export function initialize({ shard, now }: ShareContext, input: InputOf<'initial
 }
 
 /**
- * Every read writes a record, even if the leader epoch is already known. Committing that record proves that everything
- * in the response is committed, and that this broker was still the coordinator.
+ * Every read writes a record, even if the leader epoch is already known. Once that record is committed, we know that
+ * everything in the response is committed and that this broker was still the coordinator.
  */
 export function read({ shard }: ShareContext, { requestId, key, leaderEpoch }: InputOf<'read'>): ShareEffect[] {
   const state = shard.states.get(shareKeyName(key))
@@ -115,13 +115,13 @@ export function deleteState({ shard }: ShareContext, { requestId, key }: InputOf
   return [save(shard, { type: 'tombstone', key }, requestId, success)]
 }
 
-/** Returns the error to use when the state is missing. Reads and writes must fail instead of starting at offset 0. */
+/** Returns the error for missing state. Reads and writes must fail rather than assume a start offset of 0. */
 const whyMissing = (shard: ShareShard, key: SharePartitionKey): Rejection =>
   shard.partitionExists(key) ? notInitialized : unknownPartition
 
 /**
- * A leader may write only to the state that it has read. A group's epochs start over when the group is recreated. An
- * equal or higher state epoch therefore does not prove that the leader has read this state.
+ * A leader may write only to the state that it has read. A group's epochs are reset when the group is recreated, so an
+ * equal or higher state epoch does not prove that the leader has read this state.
  */
 function checkChange(state: StoredState, change: StateChange): Rejection | undefined {
   if (change.leaderEpoch < state.leaderEpoch) return newerLeader
@@ -147,8 +147,8 @@ function replaced(state: StoredState, { leaderEpoch, startOffset, stateBatches }
 }
 
 /**
- * A change that arrives late never moves the state backwards. The count of completed records is relative to the start
- * offset, and can only grow while that offset stays the same.
+ * A change that arrives late never moves the state backwards. The number of completed records is counted from the start
+ * offset. As long as that offset stays the same, the number can only increase.
  */
 function updateOf(state: StoredState, change: StateChange): ShareUpdateValue {
   const startOffset = change.startOffset < 0 ? state.startOffset : change.startOffset

@@ -32,7 +32,7 @@ export type ShareInput =
   | Call<'delete', StateOutcome>
   | { readonly type: 'topics-deleted' }
   | RelocationInput<ShareStateRecord>
-  /** The response is the offset below which the log can be deleted, or undefined if that offset has not advanced. */
+  /** The response is the offset below which records can be deleted. It is undefined if that offset has not advanced. */
   | { readonly type: 'prune'; readonly requestId: RequestId<number | undefined>; readonly highWatermark: number }
   /** The snapshots from the previous step are now committed. */
   | { readonly type: 'prune-on'; readonly pruning: Pruning }
@@ -50,7 +50,7 @@ export interface Mark {
 export interface Pruning {
   readonly requestId: RequestId<number | undefined>
   readonly mark: Mark
-  /** The states whose latest snapshot may still be below the mark. */
+  /** The states whose latest snapshot may still be below the prune mark. */
   readonly names: string[]
 }
 
@@ -58,9 +58,9 @@ export interface Pruning {
 export interface ShareShard extends ShareCoreOptions {
   /** Keyed by `shareKeyName`. */
   readonly states: VersionedMap<string, StoredState>
-  /** States whose snapshot was rejected by the log in this round. Their changes are still written as updates. */
+  /** The states for which the log rejected a snapshot in this round. Their changes are still written as updates. */
   readonly oversized: Set<string>
-  /** The states with a tombstone in the log. Undefined unless the partition may adopt states from another partition. */
+  /** The states that have a tombstone in the log. Set only if the partition may take over misplaced state. */
   deletedStates: VersionedMap<string, true> | undefined
   round: number
   /** The next round prunes the log up to this position. */

@@ -9,8 +9,8 @@ const STEP_WEIGHT = 10_000
 const STEP_TIMER = 1
 
 /**
- * Starts a pruning round and sets a mark at the end of the log. The round then writes a new snapshot for each state
- * whose last snapshot is below the previous round's mark. All records below the previous mark then become obsolete. If
+ * Starts a pruning round and marks the current end of the log. The round writes a new snapshot for each state whose
+ * last snapshot is below the previous round's mark. After that, all records below the previous mark are obsolete. If
  * the log has not changed, no mark is set and nothing is rewritten.
  */
 export function beginPruning(context: ShareContext, { requestId, highWatermark }: InputOf<'prune'>): ShareEffect[] {
@@ -49,7 +49,7 @@ const nextStep = (pruning: Pruning): ShareEffect => ({
   input: { type: 'prune-on', pruning }
 })
 
-/** Whether a deleted state still needs records below the mark, because its tombstone is not committed yet. */
+/** True if records below the mark are still needed for a deleted state whose tombstone is not committed yet. */
 const isNeeded = ({ states }: ShareShard, mark: Mark): boolean =>
   [...states.committedEntries()].some(([, { origin }]) => origin.round < mark.round)
 

@@ -1,11 +1,11 @@
 import { DeliveryState, type StateBatch } from '../share-states.ts'
 
-/** Sorted, disjoint batches as (first offset, last offset, rank) triples. Objects would take 3 times the memory. */
+/** Sorted, disjoint batches as (first offset, last offset, rank) triples. Objects would triple the memory usage. */
 export type Ranges = readonly number[]
 
 const WIDTH = 3
 
-/** Above this count, adjacent completed ranges are merged. Their exact states and delivery counts do not matter. */
+/** If there are more ranges than this, adjacent completed ones are merged. Their states and counts do not matter. */
 const EXACT_RANGES_MAX = 1000
 
 const STATE_BITS = 3
@@ -20,7 +20,7 @@ const stages: ReadonlyMap<number, number> = new Map([
   [DeliveryState.archived, DONE]
 ])
 
-/** Ranks a record by its progress. Ranks only increase, so changes can be merged in any order, and more than once. */
+/** Ranks a record by its delivery progress. Ranks only increase, so merges are idempotent and order-independent. */
 const rankOf = ({ deliveryState, deliveryCount }: StateBatch): number =>
   stages.get(deliveryState)! | (deliveryCount << STATE_BITS) | deliveryState
 
@@ -57,7 +57,7 @@ export function toBatches(ranges: Ranges): StateBatch[] {
   return batches
 }
 
-/** Overlays changes on the ranges, and drops everything below the start offset. */
+/** Applies the changes to the ranges, and drops everything below the start offset. */
 export function mergeRanges(ranges: Ranges, changes: readonly Ranges[], startOffset: number): Ranges {
   const merged = overlay(ranges, overlayAll(changes), startOffset)
   if (countOf(merged) > EXACT_RANGES_MAX) joinDone(merged)
@@ -71,7 +71,7 @@ function overlayAll(layers: readonly Ranges[], from = 0, to = layers.length): Ra
   return overlay(overlayAll(layers, from, middle), overlayAll(layers, middle, to), 0)
 }
 
-/** Each offset at or above `startOffset` gets the higher of its two ranks. */
+/** Merges two sets of ranges. Each offset at or above `startOffset` gets the higher of its two ranks. */
 function overlay(left: Ranges, right: Ranges, startOffset: number): number[] {
   const merged: number[] = []
   let [atLeft, atRight, next] = [0, 0, startOffset]
@@ -86,7 +86,7 @@ function overlay(left: Ranges, right: Ranges, startOffset: number): number[] {
   }
 }
 
-/** If the range at index `at` contains `offset`, returns its end. Otherwise, returns the end of the gap before it. */
+/** Returns the end of the range at index `at` if it contains `offset`, or else the end of the preceding gap. */
 function sameUntil(ranges: Ranges, at: number, offset: number): number {
   const first = ranges[at] ?? Infinity
   return offset < first ? first - 1 : ranges[at + 1]!

@@ -13,7 +13,7 @@ export function listMisplacedStates({ shard, now }: ShareContext, input: InputOf
   return respond(input.requestId, response)
 }
 
-/** Copies a share state, unless this partition has already created or deleted one with the same key. */
+/** Copies a share partition's state, unless this partition has already created or deleted a state with the same key. */
 export function adoptState({ shard }: ShareContext, { requestId, misplaced }: InputOf<'adopt'>): ShareEffect[] {
   const { states, deletedStates } = shard
   const { key } = misplaced

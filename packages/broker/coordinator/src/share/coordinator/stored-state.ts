@@ -4,13 +4,13 @@ import type { SharePartitionKey, StateBatch } from '../share-states.ts'
 import { countOf, mergeRanges, type Ranges, toBatches, toRanges } from './ranges.ts'
 import type { ShareStateRecord } from './record-codec.ts'
 
-/** An update with no batches takes as much log space as this number of batches. */
+/** The fixed overhead of an update in the log, expressed as a number of batches. */
 const UPDATE_WEIGHT = 4
 
-/** A snapshot is written once the updates total this many batches (about 1 MB), however few updates there are. */
+/** A snapshot is written once the updates contain this many batches (about 1 MB), even if there are few updates. */
 const UPDATES_WEIGHT_MAX = 50_000
 
-/** Changes that are not merged into the ranges yet, newest first. */
+/** Changes that have not been merged into the ranges yet, newest first. */
 interface Unmerged {
   readonly ranges: Ranges
   /** The total weight of this change and all earlier ones. */
@@ -52,7 +52,7 @@ export function fromSnapshot(key: SharePartitionKey, snapshot: ShareSnapshotValu
   }
 }
 
-/** Applies an update. Changes are merged only once they are as large as the ranges, so big states merge rarely. */
+/** Applies an update. Changes are merged only when they are as large as the ranges, so big states are rarely merged. */
 export function withUpdate(state: StoredState, update: ShareUpdateValue): StoredState {
   const weight = UPDATE_WEIGHT + update.stateBatches.length
   const startOffset = Math.max(state.startOffset, update.startOffset)

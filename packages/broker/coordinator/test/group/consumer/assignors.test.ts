@@ -10,7 +10,7 @@ const range = assignors.get('range')!
 
 type Plan = Readonly<Record<string, Readonly<Record<string, readonly number[]>>>>
 
-/** Creates members that all subscribe to `topics`, unless they are listed in `subscriptions`. */
+/** Creates members. Each member subscribes to `topics` unless it has its own entry in `subscriptions`. */
 function input(
   topics: Readonly<Record<string, number>>,
   memberIds: readonly string[],
@@ -38,7 +38,7 @@ function input(
 const plan = (assignments: ReadonlyMap<string, Assignment>): Plan =>
   Object.fromEntries(Array.from(assignments, ([memberId, assignment]) => [memberId, Object.fromEntries(assignment)]))
 
-/** Runs the assignor. Returns the same members, with the result set as their previous assignment. */
+/** Runs the assignor. Returns the same members, each with its new assignment stored in `previous`. */
 const after = ({ partitionCounts, members }: AssignorInput, assignor: Assignor): AssignorInput => {
   const assignments = assignor({ partitionCounts, members })
   return {

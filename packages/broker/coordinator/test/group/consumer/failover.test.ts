@@ -7,7 +7,7 @@ import { groupRecordCodec } from '../../../src/group/record-codec.ts'
 import { StoryConsumer, withTopics } from '../../support/consumer.ts'
 import { GroupStory, type Answer } from '../../support/group-story.ts'
 
-/** Creates the coordinator of another broker. It knows only what is in the log. */
+/** Creates a coordinator on another broker. The new coordinator knows only what is in the log. */
 function failOver(story: GroupStory): GroupStory {
   const log = story.log.map((record) => {
     const { key, value } = groupRecordCodec.encode(record)
@@ -49,7 +49,10 @@ describe('after a failover', () => {
   })
 })
 
-/** A client that receives its responses once the log has committed. It may be slow to revoke partitions. */
+/**
+ * A client that receives each response after the log has committed the change. The client may be slow to revoke
+ * partitions.
+ */
 class Client extends StoryConsumer {
   waiting: { readonly answer: Answer<ConsumerGroupHeartbeatResponse>; readonly joins: boolean } | undefined
   joined = false

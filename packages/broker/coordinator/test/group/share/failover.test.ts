@@ -79,7 +79,7 @@ function play(steps: readonly Step[]): ShareStory {
   return story
 }
 
-/** Lets all calls succeed for a while. The period is longer than any backoff but shorter than a session timeout. */
+/** Advances time while all calls succeed. The period is longer than any backoff but shorter than a session timeout. */
 function settle(story: ShareStory): void {
   for (let round = 0; round < 100; round++) {
     story.commit()

@@ -7,7 +7,10 @@ import { topicRefusal } from '../topic-access.ts'
 
 const TOPIC_IDS_VERSION = 13
 
-/** If any batch is transactional, the entire request needs permission on the transactional id (CVE-2018-17196). */
+/**
+ * If any batch is transactional, the whole request is rejected unless the client is authorized to use the transactional
+ * id (CVE-2018-17196).
+ */
 export const produceAccess: Access<ProduceRequest, ProduceResponseInput> = {
   needs: [{ permissions: [topic.write] }, { permissions: [transactionalId.write], when: 'transactional batches' }],
   guard: (call) => {

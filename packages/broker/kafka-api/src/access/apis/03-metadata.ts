@@ -7,7 +7,7 @@ import type { ClientPermissions } from '../client-permissions.ts'
 import { cluster, topic } from '../permissions.ts'
 import { topicRefusal, withTopicOperations } from '../topic-access.ts'
 
-/** A request for all topics returns only those that the client may describe. */
+/** If a client requests all topics, the response includes only the topics that it is allowed to describe. */
 export const metadataAccess: Access<MetadataRequest, MetadataResponseInput> = {
   needs: [
     { permissions: [topic.describe] },

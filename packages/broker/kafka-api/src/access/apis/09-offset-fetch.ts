@@ -16,7 +16,7 @@ type Call = GuardedCall<OffsetFetchRequest, OffsetFetchResponseInput>
 const GROUPS_VERSION = 8
 const TOPIC_IDS_VERSION = 10
 
-/** A request for all offsets of a group returns only topics that the client may describe. */
+/** When a client requests all of a group's offsets, it gets only the topics that it is allowed to describe. */
 export const offsetFetchAccess: Access<OffsetFetchRequest, OffsetFetchResponseInput> = {
   needs: [{ permissions: [group.describe] }, { permissions: [topic.describe] }],
   guard: (call) => (call.context.apiVersion >= GROUPS_VERSION ? guardGroups(call) : guardGroup(call))

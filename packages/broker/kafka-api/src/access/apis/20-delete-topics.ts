@@ -10,7 +10,7 @@ type Call = GuardedCall<DeleteTopicsRequest, DeleteTopicsResponseInput>
 
 const TOPIC_IDS_VERSION = 6
 
-/** Describe permission alone lets a client learn whether a topic exists and resolve its id to a name. */
+/** A client needs only Describe permission to learn whether a topic exists and to resolve its id to a name. */
 export const deleteTopicsAccess: Access<DeleteTopicsRequest, DeleteTopicsResponseInput> = {
   needs: [{ permissions: [cluster.delete, topic.delete] }],
   guard: (call) => {

@@ -6,7 +6,10 @@ import { type Access, splitItems, withResponse } from '../access.ts'
 import { topic } from '../permissions.ts'
 import { topicRefusal, withTopicOperations } from '../topic-access.ts'
 
-/** A request for all topics returns only those that the client may describe. The cursor never names a hidden topic. */
+/**
+ * If a client requests all topics, the response includes only the topics that it is allowed to describe. The cursor
+ * never reveals the name of a hidden topic.
+ */
 export const describeTopicPartitionsAccess: Access<
   DescribeTopicPartitionsRequest,
   DescribeTopicPartitionsResponseInput

@@ -79,10 +79,10 @@ const hiddenTopics = {
   errorMessage: 'The group has described topic(s) that the client is not authorized to describe.'
 }
 
-/** Indicates that authorized operations were not requested. Versions without the field allow no other value. */
+/** Means that authorized operations were not requested. If a version lacks the field, no other value is valid. */
 const NOT_REQUESTED = -2147483648
 
-/** If the client requested its authorized operations, removes those that it may not perform (KIP-430). */
+/** If the client requested its authorized operations, removes the operations that it may not perform (KIP-430). */
 function withOperations<
   Described extends { readonly groupId: string; readonly authorizedOperations?: number | undefined }
 >(described: Described, client: ClientPermissions): Described {

@@ -34,7 +34,7 @@ export const shareGroupHeartbeatAccess = allOf<ShareGroupHeartbeatRequest, Share
   subscriptionAccess()
 )
 
-/** A request for all offsets of a group returns only topics that the client may describe. */
+/** When a client requests all of a group's offsets, it gets only the topics that it is allowed to describe. */
 const describedTopicsAccess: Access<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponseInput> = {
   needs: [{ permissions: [topic.describe] }],
   guard: ({ request, client, proceed }) => {
@@ -69,7 +69,7 @@ export const describeShareGroupOffsetsAccess = allOf(
   describedTopicsAccess
 )
 
-/** The coordinator is called even if all topics are rejected. As in Kafka, a group error replaces topic errors. */
+/** The coordinator is called even if all topics are rejected. As in Kafka, a group error overrides topic errors. */
 const changedTopics = { items: 'topics', answers: 'responses', always: true } as const
 
 const groupErrorAlone = <Response extends { readonly errorCode: number }>(response: Response): Response =>

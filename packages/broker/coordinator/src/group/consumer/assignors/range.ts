@@ -4,7 +4,8 @@ import { compareText, type Assignor, type AssignorMember } from './assignor.ts'
 /**
  * Kafka's "range" assignor. It splits each topic into one range of partitions per subscriber, ordered by member id.
  * Topics with the same number of partitions and the same subscribers are split identically, so that their records can
- * be joined. Static members come first, so their ranges keep the same start when other members join or leave.
+ * be joined. Static members come first, so that their ranges start at the same partition when other members join or
+ * leave.
  */
 export const assignRanges: Assignor = ({ members, partitionCounts }) => {
   const ordered = [...members].sort(byInstanceThenId)

@@ -2,10 +2,10 @@ import { compareText, type AssignorInput } from './assignor.ts'
 import { drop, take, unassigned, type Share, type Taken } from './shares.ts'
 
 /**
- * Balances members that subscribe to different topics. Each free partition goes to the subscriber with the fewest
- * partitions. Topics with the fewest subscribers are assigned first. Then partitions are moved from one member to
- * another as long as the receiver has at least two fewer than the giver. The loop terminates because each move reduces
- * the sum of the squared partition counts.
+ * Balances partitions across members that subscribe to different topics. Each unassigned partition goes to the
+ * subscriber with the fewest partitions. Topics with the fewest subscribers are assigned first. Then a partition is
+ * moved whenever one member has at least two more partitions than another subscriber. The loop terminates because each
+ * move reduces the sum of the squared partition counts.
  */
 export function balanceUnequal({ partitionCounts }: AssignorInput, shares: readonly Share[], taken: Taken): void {
   const subscribers = new Map(
@@ -27,7 +27,7 @@ export function balanceUnequal({ partitionCounts }: AssignorInput, shares: reado
   }
 }
 
-/** Moves one of the topic's partitions from the busiest member to the least busy, if that improves the balance. */
+/** Moves a partition of the topic from the most loaded to the least loaded member, if that improves the balance. */
 function moveOne(topicId: string, candidates: readonly Share[]): boolean {
   const from = mostOf(candidates.filter(({ kept }) => kept.has(topicId)))
   const to = leastOf(candidates)

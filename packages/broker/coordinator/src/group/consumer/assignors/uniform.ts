@@ -4,8 +4,8 @@ import { createTaken, drop, take, unassigned, type Share, type Taken } from './s
 import { balanceUnequal } from './uniform-unequal.ts'
 
 /**
- * Kafka's "uniform" assignor. Members' partition counts differ by at most one. Within that constraint, members keep
- * their previous partitions. Racks are ignored, as in Kafka 4.0 and later.
+ * Kafka's "uniform" assignor. The number of partitions per member differs by at most one. Subject to that constraint,
+ * members keep their previous partitions. Racks are ignored, as in Kafka 4.0 and later.
  */
 export const assignUniformly: Assignor = (input) => {
   if (input.members.length === 0) return new Map()
@@ -18,7 +18,10 @@ export const assignUniformly: Assignor = (input) => {
   )
 }
 
-/** Members keep their partitions if the topic still exists and is still subscribed. In a conflict, the first wins. */
+/**
+ * A member keeps a partition if the topic still exists and the member still subscribes to it. If several members claim
+ * a partition, the first one keeps it.
+ */
 function keepPrevious({ members }: AssignorInput, taken: Taken): readonly Share[] {
   const ordered = [...members].sort((left, right) => compareText(left.memberId, right.memberId))
   return ordered.map((member) => {
@@ -39,9 +42,9 @@ function keepPrevious({ members }: AssignorInput, taken: Taken): readonly Share[
 }
 
 /**
- * Balances members that subscribe to the same topics. Each gets the same number of partitions. If the division leaves a
- * remainder, the members that already have the most partitions each get one more. Members with too many partitions
- * release them to the others.
+ * Balances partitions across members that subscribe to the same topics. Each member gets the same number of partitions.
+ * If there is a remainder, the members that already have the most partitions each get one more. Members with too many
+ * partitions release them to the others.
  */
 function balanceEqual({ partitionCounts }: AssignorInput, shares: readonly Share[], taken: Taken): void {
   let total = 0
@@ -60,7 +63,7 @@ function balanceEqual({ partitionCounts }: AssignorInput, shares: readonly Share
   }
 }
 
-/** Releases one partition from the topic in which the member owns the most partitions. This keeps topics spread out. */
+/** Releases one partition of the topic that the member has the most partitions of, so that topics stay spread out. */
 function giveBack(share: Share, taken: Taken): void {
   let most: number[] | undefined
   let mostTopic = ''

@@ -15,7 +15,7 @@ export function setClassicDeadline(context: GroupContext, groupId: string, optio
   context.softStateOf(groupId).classicDeadlines.set(memberId, { timer, step })
 }
 
-/** Called when the member is asked to rejoin. Only the first call starts its rebalance timeout. */
+/** Called when the member is asked to rejoin. Only the first call starts the member's rebalance timeout. */
 export function expectJoin(
   context: GroupContext,
   groupId: string,

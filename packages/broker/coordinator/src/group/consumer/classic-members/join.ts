@@ -20,8 +20,9 @@ import { normalizedNames } from '../subscriptions.ts'
 import { setClassicDeadline } from './deadlines.ts'
 
 /**
- * JoinGroup (key 11) for a non-empty consumer group. The member joins, or moves one step towards its target assignment.
- * It gets an immediate response. It never becomes the leader, because the coordinator assigns the partitions.
+ * JoinGroup (key 11) for a non-empty consumer group. The member joins the group or moves one step towards its target
+ * assignment. The response is sent immediately. The member never becomes the leader, because the coordinator assigns
+ * the partitions.
  */
 export function joinConsumerGroup(context: GroupContext, group: ConsumerGroup, input: JoinInput): void {
   const rejected = join(context, group, input)

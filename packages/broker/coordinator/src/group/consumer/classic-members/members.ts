@@ -47,7 +47,7 @@ export function isCurrentEpoch(
   return generation === previousMemberEpoch && classicDeadlines.get(memberId)?.step === 'sync'
 }
 
-/** Whether the member must rejoin to get a newer group epoch. Any pending revocation is completed first. */
+/** Whether the member must rejoin to get a newer group epoch. The member must finish any pending revocation first. */
 export const isBehind = (group: ConsumerGroup, memberId: string): boolean => {
   const { memberEpoch, state } = group.currentOf(memberId)
   return group.epoch > memberEpoch && state !== MemberState.unrevoked
@@ -69,7 +69,7 @@ function waitsForOthers(group: ConsumerGroup, memberId: string): boolean {
   return [...partitionsIn(missing)].some((partition) => (group.ownerOf(...partition) ?? memberId) !== memberId)
 }
 
-/** Classic heartbeats must also check for topic changes, because the group may have only classic members. */
+/** A classic heartbeat must check for topic changes too, because the group may consist entirely of classic members. */
 function haveTopicsChanged(context: GroupContext, group: ConsumerGroup): boolean {
   const soft = context.softStateOf(group.groupId)
   if (soft.topicChangesSeen === context.state.topicChanges) return false

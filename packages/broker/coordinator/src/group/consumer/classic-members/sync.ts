@@ -12,7 +12,7 @@ import { extendConsumerSession } from '../sessions.ts'
 import { cancelClassicDeadline, expectJoin } from './deadlines.ts'
 import { findClassicMember, isBehind, type ClassicMember } from './members.ts'
 
-/** SyncGroup (key 14) from a classic member of a consumer group. The response contains its current assignment. */
+/** SyncGroup (key 14) from a classic member of a consumer group. Responds with the member's current assignment. */
 export function syncWithConsumerGroup(
   context: GroupContext,
   group: ConsumerGroup,
@@ -41,7 +41,7 @@ function respond(context: GroupContext, group: ConsumerGroup, request: SyncGroup
   return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, protocolType, protocolName, assignment }
 }
 
-/** From v5 on, SyncGroup must name the protocol that JoinGroup returned, which is the member's first (KIP-559). */
+/** In v5+, SyncGroup must name the protocol that JoinGroup returned, which is the member's first one (KIP-559). */
 function contradicts(
   { classicMemberMetadata }: ClassicMember,
   { protocolType, protocolName }: SyncGroupRequest
