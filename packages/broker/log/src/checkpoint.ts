@@ -6,9 +6,9 @@ export type OffsetCheckpoint = ReadonlyMap<string, Offset>
 const VERSION = '0'
 
 /**
- * Prefix of the last line of an offset checkpoint. This line is a Gregor extension: instead of an offset, it holds a
- * checksum of the preceding lines. No topic can have this name, so Kafka and earlier versions of Gregor treat the line
- * as a deleted partition.
+ * The prefix of the last line of an offset checkpoint. This line is a Gregor extension that holds a checksum of the
+ * preceding lines instead of an offset. The prefix is not a valid topic name, so Kafka and earlier versions of Gregor
+ * treat the line as the entry of a deleted partition.
  */
 const CHECKSUM = '#checksum 0 '
 

@@ -67,7 +67,7 @@ export async function forEachBounded<Item>(
   await Promise.all(Array.from({ length: concurrencyMax }, worker))
 }
 
-/** Waits for all tasks before rejecting with the first failure, so that the caller can retry immediately. */
+/** Waits for all tasks to finish before rejecting with the first failure, so that the caller can retry immediately. */
 export async function allEnded(works: readonly Promise<unknown>[]): Promise<void> {
   for (const result of await Promise.allSettled(works)) if (result.status === 'rejected') throw result.reason
 }

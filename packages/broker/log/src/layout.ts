@@ -1,11 +1,11 @@
 import { invariant } from '@gregor/base'
 
-/** File and directory names match Kafka's, so that its tools can read them. */
+/** The file and directory names are the same as in Kafka, so that Kafka's tools can read the files. */
 export const CLEAN_SHUTDOWN_FILE = '.kafka_cleanshutdown'
 export const LOCK_FILE = '.lock'
 /** The OS lock is taken on this file. The file is never removed. */
 export const SYSTEM_LOCK_FILE = '.lock.system'
-/** Describes the holder of the lock, for error messages. */
+/** This file describes the process that holds the lock. It is used in error messages. */
 export const LOCK_HOLDER_FILE = '.lock.holder'
 export const RECOVERY_POINT_FILE = 'recovery-point-offset-checkpoint'
 export const HIGH_WATERMARK_FILE = 'replication-offset-checkpoint'
@@ -17,7 +17,7 @@ export const PARTITION_METADATA_FILE = 'partition.metadata'
 export const DAMAGE_FILE = 'damaged.txt'
 /** A subdirectory of a log dir. It holds the directories of the other brokers on this host. */
 export const BROKERS_DIRECTORY = 'brokers'
-/** This file lists the log dirs that were used and those that were offline. It is in the metadata log directory. */
+/** This file in the metadata log directory lists which log dirs have been used and which have been offline. */
 export const DIR_HISTORY_FILE = 'log-dirs-history'
 /** LevelDB locks this file while a process has the metadata log open. The file is in the metadata log directory. */
 export const METADATA_LOG_LOCK = 'metadata/LOCK'
@@ -25,17 +25,17 @@ export const METADATA_LOG_LOCK = 'metadata/LOCK'
 export const LOG_SUFFIX = '.log'
 /** Suffix of a journal file in a log dir. The file is named after the sequence number of its first block. */
 export const JOURNAL_SUFFIX = '.journal'
-/** A released journal file in a log dir, kept for reuse. */
+/** The name of a journal file that was released and is kept in the log dir for reuse. */
 export const JOURNAL_SPARE_FILE = 'journal.spare'
 export const OFFSET_INDEX_SUFFIX = '.index'
 export const TIME_INDEX_SUFFIX = '.timeindex'
 export const TRANSACTION_INDEX_SUFFIX = '.txnindex'
 export const SNAPSHOT_SUFFIX = '.snapshot'
-/** Marks a file that is no longer part of the log. It is removed after a delay, or at the next startup. */
+/** The suffix of a file that is no longer part of the log. The file is removed after a delay or at the next startup. */
 export const DELETED_SUFFIX = '.deleted'
-/** The output of an unfinished compaction. */
+/** The suffix of a file that an unfinished compaction has produced. */
 export const CLEANED_SUFFIX = '.cleaned'
-/** Marks the output of a finished compaction. The file replaces the one that has the same name without this suffix. */
+/** The suffix of a completed compaction output. The file replaces the segment that has the same base name. */
 export const SWAP_SUFFIX = '.swap'
 
 const DELETED_DIRECTORY_SUFFIX = '-delete'
@@ -70,7 +70,10 @@ export function deletedDirectory(directory: string, uniqueId: string): string {
   return renamedDirectory(directory, `.${uniqueId}${DELETED_DIRECTORY_SUFFIX}`)
 }
 
-/** Returns the new name for a directory that holds an outdated copy or the log of an earlier topic of that name. */
+/**
+ * Returns the new name for a stray directory. Such a directory holds an outdated copy of a log, or the log of an
+ * earlier topic with the same name.
+ */
 export function strayDirectory(directory: string, uniqueId: string): string {
   return renamedDirectory(directory, `.${uniqueId}${STRAY_DIRECTORY_SUFFIX}`)
 }

@@ -47,7 +47,7 @@ export class LeaderEpochCache {
     return NO_EPOCH
   }
 
-  /** Returns the largest known epoch <= `epoch` and its end offset (the next epoch's start, or the log end offset). */
+  /** Returns the largest known epoch up to `epoch`, and its end offset (the next epoch's start or the log end). */
   endOffsetForEpoch(epoch: LeaderEpoch, logEndOffset: Offset): EpochEnd | undefined {
     for (let index = this.#entries.length - 1; index >= 0; index--) {
       const entry = this.#entries[index]!
@@ -57,7 +57,7 @@ export class LeaderEpochCache {
     return undefined
   }
 
-  /** The first known epoch above `epoch`, and where it starts. */
+  /** Returns the first known epoch above `epoch` and its start offset. */
   nextEpoch(epoch: LeaderEpoch): EpochStart | undefined {
     return this.#entries.find((entry) => entry.epoch > epoch)
   }

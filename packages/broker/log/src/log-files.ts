@@ -7,7 +7,7 @@ import { findDamage } from './scrub/scrub-log.ts'
 import { forgetIndexes } from './segment/remove-segment.ts'
 import { indexesOf } from './segment/segment.ts'
 
-/** Runs the operations on the files of a log one at a time. If an operation fails, the log fails permanently. */
+/** Serializes the operations on a log's files. If an operation fails, the log fails permanently. */
 export class LogFiles {
   readonly #state: LogState
   readonly #services: LogServices
@@ -22,8 +22,8 @@ export class LogFiles {
   }
 
   /**
-   * Runs `work` with exclusive access to the files. If `work` throws, the log fails permanently. The exception is
-   * `repeatable` work that hits a resource shortage. In that case, the call rejects and the caller retries.
+   * Runs `work` with exclusive access to the files. If `work` throws, the log fails permanently, unless the work is
+   * `repeatable` and has run out of a resource. In that case, the call rejects and the caller retries.
    */
   exclusively(
     work: () => Promise<void>,
@@ -49,7 +49,7 @@ export class LogFiles {
     })
   }
 
-  /** Like `exclusively`, but retries during a shortage. Retention or a deletion may free space between attempts. */
+  /** Like `exclusively`, but retries if a resource runs out. Disk space may be freed between attempts. */
   async repeatedly(work: () => Promise<void>): Promise<void> {
     try {
       await this.#services.repeat(this.#state.directory, () => this.exclusively(work, { repeatable: true }))

@@ -18,7 +18,7 @@ export function registerGauges(
     /** The online log dirs. A dir is removed from the list when it fails. */
     readonly dirs: readonly LogDir[]
     readonly watch: LogDirWatch
-    /** Maximum number of logs that get their own metric series. The series go to the logs that were opened first. */
+    /** The maximum number of logs that get their own time series. The logs that were opened first take precedence. */
     readonly seriesMax: number
   }
 ): void {

@@ -221,7 +221,7 @@ class FileLogManager implements LogManager {
 
   async #open(identity: LogIdentity, config: LogConfig, isNew: boolean): Promise<PartitionLog> {
     const name = this.#noteName(identity)
-    // A missing dir may hold a copy of this log. Durably record that the dir is offline before the log is opened.
+    // A missing dir may hold a copy of this log. Before opening the log, persist the fact that the dir is offline.
     const away = this.#unreachable.map(({ dir }) => dir)
     if (away.length > 0) await this.#history.noteMissed(away)
     for (const dir of this.#dirs.slice()) await dir.setAsideSameName(name, identity)
@@ -240,7 +240,7 @@ class FileLogManager implements LogManager {
     return log
   }
 
-  /** Lets a log start out empty if an operator removed its directory. Logs an error, since that may be a mistake. */
+  /** Lets a log restart empty if an operator removed its directory. This may be a mistake, so an error is logged. */
   async #forgetMissing(name: string, isNew: boolean): Promise<void> {
     for (const dir of this.#dirs.slice()) {
       const endOffset = await dir.forgetMissing(name)
@@ -260,7 +260,7 @@ class FileLogManager implements LogManager {
     throw new LogDirOfflineError(first.dir, `${what} may be in it (${first.reason})`)
   }
 
-  /** Log dirs that are missing now and may come back. */
+  /** The log dirs that are currently missing but may become available again. */
   get #unreachable(): LogDirOfflineError[] {
     const { settings, watch } = this.#context
     return [...watch.failures, ...this.#gone.filter(({ dir }) => !settings.directories.includes(dir))]
@@ -308,7 +308,7 @@ class FileLogManager implements LogManager {
     return best
   }
 
-  /** When all log dirs are online and no log has two copies, no copy can be outdated. */
+  /** No copy can be outdated if all log dirs are online and no log has two copies. */
   async #forgetMissed(): Promise<void> {
     const names = this.#dirs.flatMap((dir) => dir.names)
     if (this.#unreachable.length > 0 || new Set(names).size < names.length) return
@@ -383,7 +383,7 @@ class FileLogManager implements LogManager {
   async #closeDir(dir: LogDir, brokerEpoch: number): Promise<void> {
     const opening = [...this.#opening].filter(([key]) => dir.has(this.#names.get(key) ?? ''))
     await Promise.allSettled(opening.map(([, opened]) => opened))
-    // The background work writes to the metadata log directory.
+    // Wait for the background work, because it writes to the metadata log directory.
     if (dir.path === this.#metadataDirectory) {
       await this.#context.background.settled()
       const empty = this.#dirs.filter(({ names }) => names.length === 0).map(({ path }) => path)
@@ -398,12 +398,12 @@ class FileLogManager implements LogManager {
     return metadataDirectory ?? directories[0]
   }
 
-  /** Includes the log dirs that failed. */
+  /** All log dirs, including those that have failed. */
   get #allDirs(): LogDir[] {
     return [...this.#dirs, ...this.#failed]
   }
 
-  /** Takes a log dir out of service. If this was the last dir or held the metadata log, the process must stop. */
+  /** Takes a log dir offline. The process must stop if this was the last log dir or if it held the metadata log. */
   #dirFailed(failure: LogDirOfflineError): void {
     const { onFailure } = this.#context.settings
     const index = this.#dirs.findIndex(({ path }) => path === failure.dir)

@@ -30,7 +30,7 @@ export interface LogServices {
   readonly cacheBudget: CacheBudget
   /** Leaders reject appends when the unwritten bytes of a log dir exceed this limit. */
   readonly unwrittenBytesMax: number
-  /** Bytes between two recovery marks of a log. */
+  /** The distance in bytes between two recovery marks of a log. */
   readonly markBytes: number
   readonly recoveryBudget: RecoveryBudget
   /** Starts a compaction pass, which decodes records outside the event loop. */
@@ -46,7 +46,7 @@ export interface ClosingSegment {
 }
 
 /**
- * The in-memory state of a log, on which the append, flush, read, truncate and delete functions operate.
+ * The in-memory state of a log. The append, flush, read, truncate and delete functions operate on this state.
  *
  * Invariants: there is always at least one segment, and the last one is active. Segments are in ascending order, with
  * gaps only where compaction left them. logStartOffset <= syncedOffset <= flushedOffset <= logEndOffset.
@@ -55,7 +55,7 @@ export interface LogState {
   readonly identity: LogIdentity
   /** This path changes when the log is moved to another log dir. */
   directory: string
-  /** True once `partition.metadata` is synced. Writing it first keeps a recreated topic from inheriting records. */
+  /** True once `partition.metadata` is synced. It is written first so that a recreated topic starts empty. */
   identified: boolean
   diskSpace: DiskSpace
   config: LogConfig
@@ -72,7 +72,7 @@ export interface LogState {
   tierEndOffset: Offset
   logEndOffset: Offset
   highWatermark: Offset
-  /** Records below this offset may be acknowledged. */
+  /** The records below this offset may be acknowledged. */
   flushedOffset: Offset
   /** Records below this offset are durable in the log's own files. Recovery starts here. */
   syncedOffset: Offset
@@ -82,7 +82,7 @@ export interface LogState {
   snapshotOffset: number
   /** Offset of the last recovery mark, or -1 if there is none. */
   markOffset: number
-  /** Requests a recovery mark at the next flush, regardless of the bytes written since the last mark. */
+  /** If true, the next flush sets a recovery mark, regardless of how many bytes were written since the last mark. */
   markRequested: boolean
   /** Maps an offset to the file position at which a sequential reader will continue. */
   readonly readAhead: SparseMap<Offset, { readonly segment: Segment; readonly position: number }>
@@ -96,9 +96,9 @@ export interface LogState {
   swaps: number
   /** Resolves when the current file swap has finished. */
   swapping: Promise<void> | undefined
-  /** True during a truncation or reset, which blocks appends. */
+  /** True during a truncation or reset. Appends are blocked during that time. */
   truncating: boolean
-  /** True while the log is being copied to another log dir, which suspends compaction. */
+  /** True while the log is being copied to another log dir. Compaction is suspended during that time. */
   moving: boolean
   failure: Error | undefined
 }
@@ -113,7 +113,7 @@ export function activeSegment(state: LogState): Segment {
 
 /** Records below the returned offset are deleted or exist only in tiered storage. */
 export function localStartOf({ config, segments, logStartOffset }: LogState): Offset {
-  // Without tiered storage, a gap before the first segment can only come from compaction.
+  // Without tiered storage, only compaction can leave a gap before the first segment.
   return isTiered(config) && segments[0]!.baseOffset > logStartOffset ? segments[0]!.baseOffset : logStartOffset
 }
 
@@ -153,7 +153,7 @@ export function lastEpochOf({
   return logEndOffset > logStartOffset ? epochs.epochForOffset((logEndOffset - 1) as Offset) : epochs.latestEpoch
 }
 
-/** Estimates the bytes between two offsets, assuming that all records in a segment have the same size. */
+/** Estimates the number of bytes between two offsets, assuming that all records in a segment have the same size. */
 export function bytesBetween(state: LogState, from: Offset, to: Offset): number {
   let bytes = 0
   for (const segment of state.segments.slice(segmentIndexOf(state, from), segmentIndexOf(state, to) + 1)) {

@@ -2,7 +2,7 @@ import { defineMetrics } from '@gregor/base'
 
 const partition = ['topic', 'partition'] as const
 
-/** Log metrics. Metrics that also exist in Kafka use the names from Kafka's exporter. */
+/** The metrics of the log layer. Metrics that also exist in Kafka have the same names as in Kafka's exporter. */
 export const logMetrics = defineMetrics({
   size: {
     name: 'kafka_log_log_size',

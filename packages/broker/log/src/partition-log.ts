@@ -72,7 +72,7 @@ export interface LogHost {
   noteHighWatermark(): void
   /** Schedules a call to `saveEpochs`. */
   noteEpochs(log: FilePartitionLog): void
-  /** Durably records that the log is compacted up to `offset`. */
+  /** Persists the offset up to which the log is compacted. */
   saveCleanedOffset(log: FilePartitionLog, offset: Offset): Promise<void>
   removeLater(paths: readonly string[], delayMs: number): void
   /** Called after records have been removed from a log's files. `name` is the name of the log's directory. */
@@ -101,7 +101,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   #announcedOffset: Offset
   #savedStartOffset: Offset
   #closedCleanly = false
-  /** These three are created on first use, because a broker may have thousands of idle logs. */
+  /** These three fields are initialized on first use, because a broker may have thousands of idle logs. */
   #flushTicket: FlushTicket | undefined
   #writeTicket: FlushTicket | undefined
   #journaled: JournaledLog | undefined
@@ -236,9 +236,9 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   }
 
   /**
-   * Checks a gap in a log that this broker never compacted. If the files are inconsistent, the gap indicates damage,
-   * such as a wrong base offset. If they are consistent, Kafka or another replica compacted the log, and followers must
-   * accept the gap in order to catch up.
+   * Checks an offset gap in a log that this broker never compacted. If the files are inconsistent, the gap indicates
+   * damage, such as a wrong base offset. If they are consistent, the log was compacted by Kafka or by another replica.
+   * In that case, followers must accept the gap in order to catch up.
    */
   async #checkGaps(from: Offset, { records }: LogRead): Promise<void> {
     const gap = firstGap(records, from)
@@ -259,8 +259,8 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
 
   async #saveCleanedOffset(offset: Offset): Promise<void> {
     const state = this.#state
-    // Save again if the log has moved to another log dir in the meantime. A deleted log must not leave an entry that a
-    // later log with the same name would pick up.
+    // Save again if the log has moved to another log dir in the meantime. If the log was deleted, its entry must not
+    // remain, because a later log with the same name would pick it up.
     for (let saved: LogHost | undefined; saved !== this.#host && state.failure === undefined; await state.swapping) {
       saved = this.#host
       await saved.saveCleanedOffset(this, offset)
@@ -549,7 +549,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     }
   }
 
-  /** Schedules the write of journaled data to the log's own file. */
+  /** Schedules a write of the journaled data to the log's own file. */
   #scheduleWrite(): void {
     const { writer } = this.#host
     if (this.#writeTicket?.scheduler !== writer) {
@@ -560,8 +560,8 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   }
 
   /**
-   * Flushes everything that was appended before the call to the log's own files. Waits while the disk is full. After a
-   * disk failure, the log fails permanently.
+   * Flushes all previously appended data to the log's own files. Waits while the disk is full. If the disk fails, the
+   * log fails permanently.
    */
   flush(): Promise<void> {
     return this.#files.repeatedly(async () => {
@@ -580,7 +580,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     this.#services.recoveryBudget.note(this)
   }
 
-  /** Makes all appended data durable in the log's own files. Resolves with whether it succeeded. */
+  /** Makes all appended data durable in the log's own files. Resolves with true on success. */
   async settle(): Promise<boolean> {
     await this.#files.repeatedly(() =>
       flushLog(this.#state, this.#services, { sync: true, onProgress: () => this.#announce() })
@@ -588,7 +588,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     return this.#state.failure === undefined
   }
 
-  /** Bytes of the active segment that crash recovery would have to check. */
+  /** The number of bytes in the active segment that crash recovery would have to check. */
   get unmarkedBytes(): number {
     const active = activeSegment(this.#state)
     return active.sizeBytes - active.markedBytes
@@ -612,14 +612,14 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
 
   /**
    * Runs the last step of a move to another log dir, with exclusive access to the files. The step calls `arrive` once
-   * the log is served from the new dir. If the step fails before that, the log stays in the old dir.
+   * the log is served from the new dir. If the step fails before that call, the log stays in the old dir.
    */
   async changeDir<Value>(step: (state: LogState, arrive: (host: LogHost) => void) => Promise<Value>): Promise<Value> {
     await this.#compaction?.settled()
     let running: Promise<Value> | undefined
     await this.#files.exclusively(async () => {
       running = step(this.#state, (host) => (this.#host = host))
-      // An error here fails only the copy. If the log also fails, the log dir reports that failure.
+      // An error here affects only the copy. If the log itself fails, the log dir reports that failure.
       await running.catch(() => undefined)
     })
     if (running === undefined) throw this.#state.failure ?? new LogUnusableError('the log cannot be moved')

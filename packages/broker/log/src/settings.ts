@@ -45,7 +45,7 @@ export interface LogManagerOptions extends LogManagerConfig, CleanerSettings {
   readonly indexBytesMax?: number
   /** Leaders reject appends when the unwritten bytes of all logs exceed this limit. */
   readonly unwrittenBytesMax?: number
-  /** Bytes between two recovery marks of a log. This is roughly the most that crash recovery checks per log. */
+  /** The distance in bytes between a log's recovery marks. Crash recovery checks at most about this much per log. */
   readonly recoveryMarkBytes?: number
   /** Maximum number of bytes that crash recovery must check across all logs. */
   readonly recoveryBytesMax?: number
@@ -53,7 +53,7 @@ export interface LogManagerOptions extends LogManagerConfig, CleanerSettings {
   readonly openCompactionPass?: OpenCompactionPass
   /** Prefetches log directories before the logs are opened. By default each file is read on demand. */
   readonly directorySurvey?: DirectorySurvey
-  /** The delay before the first scrub, and also between scrubs. */
+  /** The delay before the first scrub and between later scrubs. */
   readonly scrubDelayMs?: number
   readonly scrubPauseMs?: number
 }

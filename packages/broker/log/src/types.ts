@@ -30,7 +30,7 @@ export interface LogIdentity {
   readonly partition: PartitionIndex
 }
 
-/** Why an append was rejected: an expected error, with a message for the client. */
+/** An expected error that explains why an append was rejected. Its message is meant for the client. */
 export interface AppendRefusal {
   /** One of `ErrorCode` in the protocol package. */
   readonly code: number
@@ -38,8 +38,8 @@ export interface AppendRefusal {
   /** The records that caused the error, where known. */
   readonly recordErrors?: readonly RecordError[]
   /**
-   * Set if the batch must first be prepared with these rules (`prepareBatch` in the protocol package), and preparing it
-   * here would block the event loop for too long. This does not mean that the batch is invalid. Pass `preparedFor` when
+   * Set if the batch must be prepared with these rules (see `prepareBatch` in the protocol package) and doing so here
+   * would block the event loop for too long. This does not mean that the batch is invalid. Pass `preparedFor` when
    * appending the prepared batch.
    */
   readonly rules?: BatchRules
@@ -59,7 +59,7 @@ export interface LogRead {
   readonly records: Buffer
   /** Offset after the last batch in `records`, or the requested offset if there are no batches. */
   readonly nextOffset: Offset
-  /** A reader may release this when it has finished with `records`, which allows their memory to be reused. */
+  /** A reader may release the lease when it is done with `records`, so that the buffer can be reused. */
   readonly lease?: Lease | undefined
   /** The aborted transactions that overlap the records. Only set if the caller asked for them. */
   readonly aborted?: readonly AbortedTransaction[]
@@ -74,7 +74,7 @@ export interface ReadOptions {
   readonly batchBytesMax?: number
   readonly checkCrc?: boolean
   readonly withAborted?: boolean
-  /** A cached read may end after this many bytes if reading more would require a copy. */
+  /** A cached read may stop after this many bytes if returning more would require a copy. */
   readonly enoughBytes?: number
   /** If true, the returned records may be a placeholder for a `FileSlice`. */
   readonly allowsSlice?: boolean
@@ -84,7 +84,7 @@ export interface LeaderAppendOptions {
   readonly leaderEpoch: LeaderEpoch
   /** Control batches are rejected if the origin is 'client'. */
   readonly origin: 'client' | 'coordinator'
-  /** The config of the log for which the batch was prepared. */
+  /** The log config for which the batch was prepared. */
   readonly preparedFor?: LogConfig | undefined
   /** The value that `guard` had before the transaction was verified. Undefined if the batch needs no verification. */
   readonly transactionGuard?: Offset | undefined
@@ -119,9 +119,9 @@ export interface ProducerTransaction {
   /** True if a transaction with the given epoch is open. Its remaining batches then need no verification. */
   readonly open: boolean
   /**
-   * A value that changes when one of the producer's transactions ends or the log is truncated. Read the guard before
-   * querying the transaction coordinator, and pass it with the batch that opens the transaction. The batch is rejected
-   * if an end marker was appended in between.
+   * A value that changes when one of the producer's transactions ends or when the log is truncated. Read the guard
+   * before querying the transaction coordinator, and pass it along with the batch that opens the transaction. The batch
+   * is rejected if an end marker was appended in between.
    */
   readonly guard: Offset
 }
@@ -130,7 +130,7 @@ export interface ProducerTransaction {
  * The log of a partition on this broker (Kafka's UnifiedLog).
  *
  * Appends are synchronous: they assign offsets, and the records are readable immediately. The bytes are written to
- * files later, in order, and everything below `flushedOffset` would survive a power cut.
+ * files later, in order. Everything below `flushedOffset` survives a power failure.
  *
  * Invariants: logStartOffset <= flushedOffset <= logEndOffset, and logStartOffset <= highWatermark <= logEndOffset.
  */
@@ -149,7 +149,7 @@ export interface PartitionLog {
   readonly logEndOffset: Offset
   /** All records below this offset are durable. */
   readonly flushedOffset: Offset
-  /** Replication sets the high watermark, and a checkpoint stores it. Retention and compaction never go beyond it. */
+  /** Set by replication and saved in a checkpoint. Retention and compaction never go past the high watermark. */
   readonly highWatermark: Offset
   /**
    * The first offset of the oldest undecided transaction. A transaction is undecided until its end marker is below the
@@ -162,7 +162,7 @@ export interface PartitionLog {
   readonly sizeBytes: number
   /** Whether the log's disk has space for more records. */
   readonly room: DiskSpaceState
-  /** Set after a disk failure, damage (CorruptLogError) or a close. The log then rejects appends. */
+  /** Set if the disk failed, the log is damaged (CorruptLogError) or it was closed. Appends are then rejected. */
   readonly failure: Error | undefined
 
   /**
@@ -176,36 +176,36 @@ export interface PartitionLog {
   readonly mayHaveGaps: boolean
 
   /**
-   * Appends batches exactly as the leader stamped them. They must start at logEndOffset, and batches entirely below
-   * that offset are skipped. A batch is rejected if it follows a gap, has a bad CRC or has an older epoch.
+   * Appends batches exactly as the leader stamped them. They must start at logEndOffset. Batches that are entirely
+   * below that offset are skipped. A batch is rejected if it follows a gap, has a bad CRC or has an older epoch.
    *
-   * Gaps are accepted if `mayHaveGaps` is true. A leader whose own log may have gaps passes `gapsFrom`, the offset from
-   * which it read the records. If this log has reached that offset, the records are accepted with their gaps. Otherwise
-   * they are rejected. A non-compacted log must first durably record that it has gaps, so it rejects its first gap and
-   * the caller must retry.
+   * Gaps are accepted if `mayHaveGaps` is true. If the leader's own log may have gaps, the leader passes `gapsFrom`,
+   * the offset from which it read the records. If this log has reached that offset, the records are accepted with their
+   * gaps. Otherwise, they are rejected. A non-compacted log must persist the fact that it has gaps before it accepts
+   * one. It therefore rejects its first gap, and the caller must retry.
    */
   appendAsFollower(records: Buffer, gapsFrom?: number): Result<{ readonly nextOffset: Offset }, AppendRefusal>
 
   /**
-   * Reads complete batches, starting with the one that contains `from` and ending before `upTo`, up to `maxBytes`. With
-   * `minOneBatch`, at least one batch is returned regardless of its size. Resolves with no records if `from` equals
-   * `upTo`. Rejects with OffsetOutOfRangeError outside localStartOffset … logEndOffset.
+   * Reads up to `maxBytes` of complete batches, starting with the one that contains `from` and ending before `upTo`.
+   * With `minOneBatch`, at least one batch is returned regardless of its size. Resolves with no records if `from`
+   * equals `upTo`. Rejects with OffsetOutOfRangeError if `from` is not between localStartOffset and logEndOffset.
    *
-   * `checkCrc` verifies data read from files, and fails the log if the data is damaged. `withAborted` adds the aborted
-   * transactions. If the first batch is in a file and exceeds `batchBytesMax`, nothing is read, so that the caller can
-   * reserve memory first.
+   * `checkCrc` verifies the data that is read from files, and fails the log if the data is damaged. `withAborted` adds
+   * the aborted transactions. If the first batch is in a file and exceeds `batchBytesMax`, nothing is read, so that the
+   * caller can reserve memory first.
    */
   read(from: Offset, options: ReadOptions): Promise<LogRead>
 
   /** Like `read`, but only from memory. Returns undefined if a file would have to be read. */
   readCached(from: Offset, options: Omit<ReadOptions, 'batchBytesMax' | 'checkCrc'>): LogRead | undefined
 
-  /** Estimates the bytes between two offsets without I/O, for fetch.min.bytes. */
+  /** Estimates the number of bytes between two offsets without doing any I/O. Used for fetch.min.bytes. */
   bytesBetween(from: Offset, to: Offset): number
 
-  /** The largest known epoch <= `epoch`, and its end offset, or undefined if there is none. */
+  /** Returns the largest known epoch up to `epoch` and its end offset, or undefined if there is no such epoch. */
   endOffsetForEpoch(epoch: LeaderEpoch): EpochEnd | undefined
-  /** The first known epoch above `epoch`, and its start offset. */
+  /** Returns the first known epoch above `epoch` and its start offset. */
   nextEpoch(epoch: LeaderEpoch): { readonly epoch: LeaderEpoch; readonly startOffset: Offset } | undefined
   epochForOffset(offset: Offset): LeaderEpoch
   /** Stores logEndOffset as the start of `epoch`, so that even an epoch with no records is known (KIP-279). */
@@ -225,7 +225,7 @@ export interface PartitionLog {
 
   /**
    * Called when a client's batch was rejected and will be retried. Until the retry arrives, no later batch is accepted
-   * as the producer's first batch in this partition. `records` need not be validated.
+   * as the producer's first batch in this partition. The caller does not have to validate `records`.
    */
   postpone(records: Buffer): void
 
@@ -239,7 +239,7 @@ export interface PartitionLog {
   setLogStartOffset(offset: Offset): Promise<void>
   setConfig(config: LogConfig): void
 
-  /** Sets the log's only listener. Replication uses it. See `LogProgress` for the events. */
+  /** Sets the log's only listener, which is used by replication. See `LogProgress` for the events. */
   onProgress(listener: (log: PartitionLog, progress: LogProgress) => void): void
   /** Applies retention once. Resolves with the number of bytes removed. */
   applyRetention(): Promise<number>
@@ -259,7 +259,7 @@ export interface LogDirDescription {
   readonly freeBytes: number | undefined
   readonly totalBytes: number | undefined
   readonly logs: readonly PartitionLog[]
-  /** Logs that are being moved here from other log dirs. */
+  /** The logs that are being moved here from other log dirs. */
   readonly futures: readonly FutureLog[]
   /** True if no new logs are placed in the dir (KIP-1066). */
   readonly isCordoned: boolean
@@ -282,12 +282,12 @@ export interface LogDirSettings {
 export interface LogManager {
   /** The logs that were found at startup. None of them has been read yet. */
   readonly found: readonly LogIdentity[]
-  /** Names of partition directories that have no topic id. Most are empty because nothing was ever written to them. */
+  /** The names of partition directories that have no topic id. Most are empty because they were never used. */
   readonly foundUnwritten: readonly string[]
   readonly cleanShutdown: boolean
   /** The broker epoch at the last shutdown (KIP-966), or -1 if it is unknown or the shutdown was unclean. */
   readonly cleanShutdownEpoch: number
-  /** Bytes that were appended but not yet written to files. If there are many, reads from clients are throttled. */
+  /** The number of appended bytes that are not in files yet. If it is high, reads from clients are throttled. */
   readonly unwrittenBytes: number
   /** `log.dirs` */
   readonly paths: readonly string[]
@@ -308,11 +308,11 @@ export interface LogManager {
   get(topicId: TopicId, partition: PartitionIndex): PartitionLog | undefined
   /** Deletes a log. Its directory is renamed immediately, and removed after file.delete.delay.ms. */
   delete(topicId: TopicId, partition: PartitionIndex): Promise<void>
-  /** Removes a directory listed in `foundUnwritten` if it is empty. Do not open the log concurrently. */
+  /** Removes a directory in `foundUnwritten`, provided that it is empty. Do not open the log concurrently. */
   removeUnwritten(name: string): Promise<void>
   /**
-   * Renames a damaged log's directory and keeps it for an operator. `open` then creates an empty log. Resolves with the
-   * new path, or with undefined if there is no such log.
+   * Renames a damaged log's directory, so that an operator can inspect it. The next `open` creates an empty log.
+   * Resolves with the new path, or with undefined if there is no such log.
    */
   setAsideDamaged(topicId: TopicId, partition: PartitionIndex): Promise<string | undefined>
   /** Like `setAsideDamaged`, but for an intact log whose partition is not assigned to this broker. */

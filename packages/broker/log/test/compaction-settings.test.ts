@@ -16,9 +16,7 @@ beforeEach(() => {
   time = new ManualTime()
 })
 
-/**
- * Appends records that have the current time as their timestamp. Each record gets its own batch and fills a segment.
- */
+/** Appends records with the current time as their timestamp. Each record is in its own batch and fills a segment. */
 function fill(log: PartitionLog, entries: readonly string[]): void {
   for (const entry of entries) put(log, [`${entry}${'.'.repeat(300)}`], {}, time.nowMs)
 }
@@ -153,7 +151,7 @@ describe('compaction', () => {
     await seal(log)
     let checks = 0
     for (; (await left(log))[0] !== 'a=4'; checks++) await maintain(disk, time)
-    // Each of the four segments is read twice, and one is written.
+    // Each of the four segments is read twice, and one segment is written.
     expect(checks).toBeGreaterThanOrEqual(3)
     expect(checks).toBeLessThan(10)
   })

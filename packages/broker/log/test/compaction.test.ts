@@ -178,7 +178,10 @@ describe('compaction', () => {
     const disk = memoryFileSystem()
     const time = new ManualTime()
     const log = await openLog(disk, time)
-    /** Returns the offsets of the remaining markers. The markers that are scheduled for removal come first. */
+    /**
+     * Runs a compaction pass and returns the offsets of the remaining markers. A marker that is scheduled for removal
+     * gets the suffix " goes".
+     */
     const pass = async (): Promise<string[]> => {
       for (let fill = 0; fill < 6; fill++) put(log, [`fill=${fill}${'x'.repeat(300)}`])
       await seal(log)

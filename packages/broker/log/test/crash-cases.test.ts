@@ -40,7 +40,7 @@ async function filesOf(disk: MemoryFileSystem, suffix: string): Promise<string[]
   return (await disk.list(directory)).filter((name) => name.endsWith(suffix)).map((name) => `${directory}/${name}`)
 }
 
-/** Replaces the content of a file; undefined removes it. */
+/** Replaces the content of a file. If the new content is undefined, the file is removed. */
 async function change(
   disk: MemoryFileSystem,
   path: string,
@@ -220,7 +220,7 @@ describe('segments', () => {
       Buffer.concat([whole, batchOf(['far'], { baseOffset: 2 ** 33 }), whole.subarray(0, 61)])
     )
     const log = await reopen(disk)
-    // No batch was ever appended at such a distant offset, so this must be left over from a torn write.
+    // No batch was ever appended at such a high offset, so these bytes must be left over from a torn write.
     expect(log.logEndOffset).toBe(79)
   })
 })
@@ -396,7 +396,7 @@ describe('recovery', () => {
     const { disk, content } = await stoppedLog('killed')
     const last = (await filesOf(disk, '.log')).at(-1)!
     await change(disk, last, (whole) => Buffer.concat([whole, Buffer.alloc(100)]))
-    // An index entry from before the crash has to be replaced.
+    // Add a stale index entry, so that recovery has to rewrite the index.
     await disk.replaceFile(last.replace('.log', '.index'), Buffer.alloc(8))
     disk.intercept(({ kind }) => {
       if (kind === 'write' || kind === 'replace') throw Object.assign(new Error('ENOSPC'), { code: 'ENOSPC' })

@@ -9,7 +9,7 @@ import {
 } from '../src/index.ts'
 import { append, at, batchOf, epoch, flushed, openLogs, orders, smallLog, valuesOf } from './support/logs.ts'
 
-/** A disk that records operations on segment files. A test can block and release these operations. */
+/** A disk that records the operations on segment files. A test can block these operations and release them later. */
 function gatedDisk() {
   const done: string[] = []
   let gate = Promise.resolve()

@@ -20,7 +20,7 @@ interface Crowd {
   readonly crowd: readonly PartitionLog[]
 }
 
-/** Opens logs that have one batch each. The directory entries of their files are durable. */
+/** Opens logs with one batch each. The directory entries of their files are durable. */
 async function openCrowd(
   fileSystem: FileSystem,
   options: Partial<LogManagerOptions> & { readonly time?: ManualTime } = {}
@@ -164,7 +164,7 @@ describe('journal files', () => {
     expect((await survivor.list('/data')).filter((name) => name.includes('journal'))).toEqual([])
   })
 
-  /** Whether the newest file still has old blocks after its current blocks. */
+  /** Whether the newest journal file was reused and still contains stale blocks after its current blocks. */
   async function isWrittenOver(disk: FileSystem): Promise<boolean> {
     const content = await disk.readFile(`/data/${(await disk.list('/data')).findLast(isJournal)!}`)
     const magics = Array.from(content.toString('latin1').matchAll(/GRJ1/g), ({ index }) => index)

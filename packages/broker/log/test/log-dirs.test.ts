@@ -108,7 +108,7 @@ describe('a log dir that fails', () => {
       expect(logs.offlineDirs).toEqual(['/b'])
       expect(lines.filter((line) => line.startsWith('error'))).toEqual([expect.stringContaining('"dir":"/b"')])
 
-      // The disk recovers, but the broker must not use it again.
+      // The disk works again, but the broker must not resume using it.
       repair()
       changes.length = 0
       fail('/b', [])
@@ -286,7 +286,10 @@ describe('startup with a missing log dir', () => {
 describe('when a missing log dir comes back', () => {
   const topicOf = (name: string) => name.startsWith('orders-0')
 
-  /** Creates orders-0 with the `old` values (by epoch) in /b, and a newer copy with other values in /a. */
+  /**
+   * Creates two copies of orders-0. The copy in /b holds the `old` values, by epoch. The newer copy in /a holds
+   * different values.
+   */
   async function twoCopies(
     old: readonly (readonly [value: string, epoch: number])[],
     fresh: readonly (readonly [value: string, epoch: number])[]
@@ -374,7 +377,7 @@ describe('when a missing log dir comes back', () => {
 
   test('the dir is trusted again once no log has two copies', async () => {
     const { disk } = await twoCopies([['a', 1]], [['b', 3]])
-    // The history does not record log dirs that contain no logs.
+    // The history file does not list log dirs that contain no logs.
     expect((await disk.readFile('/a/log-dirs-history')).toString()).toBe('')
     const second = mounts(disk)
     second.fail('/nowhere', everything)
@@ -402,7 +405,7 @@ describe('when a missing log dir comes back', () => {
       await expect(logs.open(partition(1), smallLog)).rejects.toThrow(LogDirOfflineError)
       expect(await valuesOf(await logs.open(partition(2), smallLog))).toEqual(['0:first'])
       await logs.close()
-      // The loss is still remembered after data is written to the new disk.
+      // The broker still remembers the loss after data has been written to the new disk.
       const again = await openLogs(disk, { directories })
       await expect(again.open(partition(1), smallLog)).rejects.toThrow('the log of orders-1 may be in it')
       expect(await again.open(partition(1), smallLog, { isNew: true })).toMatchObject({ logEndOffset: 0 })

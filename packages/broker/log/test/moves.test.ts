@@ -35,7 +35,7 @@ class Dirs {
     options: Partial<LogManagerOptions> = {}
   ): Promise<Dirs> {
     const dirs = new Dirs(disk)
-    // The broker treats an empty log dir as lost.
+    // The broker would treat an empty log dir as lost.
     for (const directory of directories) {
       await disk.makeDirectory(directory)
       await disk.replaceFile(`${directory}/meta.properties`, 'version=1')

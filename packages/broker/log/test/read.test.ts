@@ -58,7 +58,7 @@ describe.each([
     const log = await filledLog(options)
     const limits = { maxBytes: 10_000, minOneBatch: true }
     expect(offsetsOf((await log.read(at(0), { ...limits, upTo: at(3) })).records)).toEqual([0, 1])
-    // Offset 4 lies within the batch of 3 … 5.
+    // Offset 4 is inside the batch that holds offsets 3 to 5.
     expect(offsetsOf((await log.read(at(0), { ...limits, upTo: at(5) })).records)).toEqual([0, 1])
     const nothing = await log.read(at(3), { ...limits, upTo: at(3) })
     expect(nothing).toEqual({ records: Buffer.alloc(0), nextOffset: 3 })

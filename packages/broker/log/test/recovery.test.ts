@@ -6,7 +6,7 @@ import { append, at, batchOf, epoch, flushed, openLogs, orders, readAll, smallLo
 const directory = '/data/orders-0'
 const first = `${directory}/00000000000000000000.log`
 const config = { ...smallLog, 'segment.bytes': 700, 'index.interval.bytes': 100 }
-/** Every `step`-th bit is flipped. A full run flips every bit. */
+/** Only one bit in every `step` is flipped. A full run flips every bit. */
 const step = Number(process.env['DAMAGE_STEP'] ?? 1)
 
 /** Creates a log with thirty batches in several segments. `stopped` selects a clean shutdown or kill -9. */
@@ -109,7 +109,7 @@ describe('after a crash', () => {
     const whole = Buffer.from(await disk.readFile(path))
     const end = batchBytesOf(whole)
     expect(end).toBeLessThan(whole.length)
-    // The bits that the checksum covers, starting with the attributes.
+    // Iterate over the bits that the checksum covers, starting with the attributes.
     for (let bit = 21 * 8; bit < end * 8; bit += step) {
       const flipped = Buffer.from(whole)
       flipped[bit >> 3]! ^= 1 << (bit & 7)
@@ -190,7 +190,7 @@ describe('after a crash', () => {
     const marks = await filesOf(disk, '.snapshot')
     expect(marks).toHaveLength(1)
     const killed = disk.kill()
-    // Data below the mark is not checked, so only damage after the mark is detected.
+    // Data below the recovery mark is not checked, so only damage after the mark is detected.
     await change(killed, first, (bytes) => {
       bytes[batchBytesOf(bytes) - 3]! ^= 1
     })

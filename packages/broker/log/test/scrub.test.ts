@@ -44,7 +44,7 @@ async function world(options: Partial<LogManagerOptions> = {}): Promise<World> {
   return { disk, time, logs, log, counts }
 }
 
-/** Advances the time in small steps, and runs the work that this triggers. */
+/** Advances the time in small steps and runs any work that becomes due. */
 async function pass(time: ManualTime, ms: number): Promise<void> {
   for (let passed = 0; passed < ms; passed += 50) {
     time.advance(50)

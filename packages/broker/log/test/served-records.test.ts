@@ -57,7 +57,7 @@ class Replica {
     return entriesIn(Buffer.concat(files), this.log.logStartOffset)
   }
 
-  /** Reads from every offset, as consumers and followers do. */
+  /** Reads the log starting at every possible offset, as consumers and followers do. */
   async expectServesItsFiles(): Promise<void> {
     const { log } = this
     await log.maxTimestampOffset(log.logEndOffset)
@@ -80,7 +80,7 @@ class Replica {
   }
 }
 
-/** Replicates in the same way as a leader's stream. */
+/** Copies records to the follower in the same way that a leader's stream does. */
 async function catchUp({ log: leader }: Replica, follower: Replica): Promise<void> {
   const { log } = follower
   if (log.logEndOffset < leader.logStartOffset) await log.resetTo(leader.logStartOffset)

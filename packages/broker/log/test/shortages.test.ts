@@ -179,7 +179,7 @@ describe('a sync that fails on a full disk', () => {
 })
 
 describe('a full disk', () => {
-  /** Nothing can be written until a file or a directory is removed. */
+  /** Fills the disk, so that nothing can be written until a file or a directory is removed. */
   function fill(disk: MemoryFileSystem): void {
     let isFull = true
     disk.intercept(({ kind, path }) => {

@@ -19,39 +19,42 @@ export function selectsByRack(config: Pick<BrokerConfigValues, 'replica.selector
 
 /** Replication limits and timeouts. None of them is configurable. */
 export interface ReplicationLimits {
-  /** The limit on unacknowledged bytes. All followers share it evenly. It counts towards `gregor.memory.max.bytes`. */
+  /** The limit on unacknowledged bytes, split evenly among followers. It counts toward `gregor.memory.max.bytes`. */
   readonly streamsWindowBytes: number
   /**
-   * Maximum number of unacknowledged pushes per partition. Records that are appended while the limit is reached go into
-   * the next push, so pushes grow with the load. A limit of two used 10 % more CPU time under a heavy write load. A
-   * distant follower gets a higher limit; see `pushSpacingMs`.
+   * The maximum number of unacknowledged pushes per partition. Records that are appended while the limit is reached go
+   * into the next push, so pushes get larger as the load increases. In a test under heavy write load, a limit of two
+   * used 10% more CPU time. A high-latency follower gets a higher limit (see `pushSpacingMs`).
    */
   readonly pushesAheadMax: number
   /**
-   * Pushes of this size gain little from growing further. Up to `largePushesAheadMax` of them may be in flight, so that
-   * the next push is transferred while the follower flushes the previous one.
+   * Pushes that are larger than this are hardly more efficient. Up to `largePushesAheadMax` pushes of this size may be
+   * in flight, so that the next push is transferred while the follower flushes the previous one.
    */
   readonly largePushBytes: number
   readonly largePushesAheadMax: number
-  /** The interval between pushes to a distant follower. Each interval in a round trip allows one extra push. */
+  /**
+   * The interval between pushes to a high-latency follower. One extra push may be in flight for each interval that fits
+   * into the round-trip time.
+   */
   readonly pushSpacingMs: number
   /**
-   * Pushes from one event-loop iteration are combined into messages of at most this size. Larger pushes are sent in
-   * parts, so that the follower keeps hearing from its leader during the transfer.
+   * The pushes from one event-loop iteration are combined into messages of at most this size. Larger pushes are sent in
+   * parts, so that the follower keeps receiving messages from its leader during the transfer.
    */
   readonly messageBytesMax: number
-  /** Older followers cannot receive a push in parts. They get a single message of at most this size. */
+  /** Followers on an older version cannot receive a push in parts. They get a single message of at most this size. */
   readonly wholePushBytesMax: number
-  /** Maximum number of file reads that a stream can run concurrently while its follower is catching up. */
+  /** The maximum number of concurrent file reads for a stream whose follower is catching up. */
   readonly catchUpReadsMax: number
-  /** A stream that has been idle for this long sends a heartbeat. */
+  /** A heartbeat is sent on a stream that has been idle for this long. */
   readonly heartbeatMs: number
-  /** A stream is considered broken if it receives nothing for this long. The peer is then frozen or unreachable. */
+  /** A stream is considered broken if it receives nothing for this long. The peer must be frozen or unreachable. */
   readonly streamTimeoutMs: number
   /**
-   * How long a high watermark update waits to be piggybacked on a push. Updates do not wait if a consumer is waiting on
-   * the follower. The delay is harmless because a new leader soon recovers the high watermark anyway. Sending a
-   * separate message after each write would cost as much as the write itself.
+   * How long the leader waits for a push that can carry a high watermark update. The leader does not wait if a consumer
+   * is waiting on the follower. The delay is harmless because a new leader soon recovers the high watermark anyway.
+   * Sending a separate message after each write would cost as much as the write itself.
    */
   readonly highWatermarkLingerMs: number
   /** Initial and maximum backoff before a follower reopens a broken stream. */
@@ -59,7 +62,9 @@ export interface ReplicationLimits {
   readonly reconnectMsMax: number
   /** How long a follower waits before it retries a failed partition, if the stream itself is still working. */
   readonly followRetryMs: number
-  /** If an ISR member has had no stream for this long, it stops counting towards min.insync.replicas for new writes. */
+  /**
+   * If an ISR member has been disconnected for this long, it stops counting toward min.insync.replicas for new writes.
+   */
   readonly reachGraceMs: number
   /** How long to wait before retrying an ISR change that the controller rejected or did not respond to. */
   readonly isrRetryMs: number

@@ -9,7 +9,7 @@ import type { ControllerContact, OwnRegistration } from './ports.ts'
 import type { ColdRecordsOf, TierRemainsOf } from './requests/cold-records.ts'
 import type { ReplicationThrottles } from './throttle/replication-throttles.ts'
 
-/** Memory must be reserved before a batch above this size is read from a file. This limits concurrent reads. */
+/** Before a batch above this size is read from a file, memory must be reserved for it. This limits concurrent reads. */
 export const LARGE_BATCH_BYTES = 4 * 1024 * 1024
 
 export interface ReplicationContext {
@@ -31,7 +31,7 @@ export interface ReplicationContext {
   readonly connectedBrokers: BrokerDirectory
   readonly contacts: FollowerContacts
   readonly controller: ControllerContact
-  /** Allows only one large batch at a time to be read for followers from each log dir. */
+  /** Ensures that only one large batch per log dir is being read for followers at any time. */
   readonly largeReads: KeyedSemaphore<string>
   readonly throttles: ReplicationThrottles
 }

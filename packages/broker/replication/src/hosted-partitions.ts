@@ -14,7 +14,7 @@ export interface Led {
   readonly log: PartitionLog
 }
 
-/** A partition that this broker may read for a consumer, as its leader or as a follower. */
+/** A partition from which this broker may serve a consumer, either as the leader or as a follower. */
 export interface Readable {
   readonly ok: true
   readonly partition: Partition
@@ -22,7 +22,7 @@ export interface Readable {
   readonly log: PartitionLog
 }
 
-/** Why this broker cannot serve a request, and which broker the client should use instead. */
+/** Explains why this broker cannot serve a request, and names the broker that the client should use instead. */
 export interface NotLed {
   readonly ok: false
   readonly errorCode: number
@@ -133,7 +133,8 @@ export class HostedPartitions {
 
   /** Returns this broker's role, or an error code if the client's leader epoch is older or newer (KIP-320). */
   #roleIn(partition: Partition, currentLeaderEpoch: LeaderEpoch): Exclude<PartitionRole, { kind: 'offline' }> | number {
-    // Take the role immediately. Clients back off for a long time if they get an error from the expected leader.
+    // Apply the role change immediately, because clients back off for a long time if the expected leader returns an
+    // error.
     partition.takeRoleNow()
     const { role } = partition.state
     if (role.kind === 'offline') return ErrorCode.KAFKA_STORAGE_ERROR

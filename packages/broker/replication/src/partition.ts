@@ -29,12 +29,12 @@ import { StepDown } from './isr/step-down.ts'
 import type { TopicMeters } from './metrics/replication-metrics.ts'
 import type { AppendEntry, AppendRequest, Isolation, LeadershipEvent } from './types.ts'
 
-/** Pushes a partition that this broker leads to one follower. */
+/** Pushes the records of a partition that this broker leads to a single follower. */
 export interface FollowerSession {
   readonly leaderEpoch: LeaderEpoch
   /** Called when there are new records or a new log start offset. */
   wake(): void
-  /** Called when the high watermark is the only change. The update may wait briefly to be piggybacked on records. */
+  /** Called when only the high watermark has changed. The update may wait briefly for a push that can carry it. */
   wakeForHighWatermark(): void
   /** Called when the leadership term of this session has ended. */
   end(): void
@@ -51,13 +51,13 @@ export interface ReplicaFetcher {
 
 /** A fetch that is waiting for new records in the partition. */
 export interface FetchWatcher {
-  /** Called when there may be more to read. */
+  /** Called when the partition may have more records to read. */
   moved(partition: Partition): void
   /** Called if this broker's role changes while the fetch is waiting. */
   lost(): void
 }
 
-/** Opens the log of a partition, and decides when the partition takes its next role. */
+/** Opens the log of a partition and decides when the partition becomes a leader or a follower. */
 export interface PartitionHost {
   logFailed(partition: Partition, failure: Error): void
   /** Called when a log operation has finished. A role change may have been waiting for the operation. */
@@ -82,14 +82,14 @@ export interface LeaderAppend {
   readonly preparedFor: LogConfig | undefined
 }
 
-/** Manages the role, the appends and the ISR of a replica on this broker. Only this class moves the high watermark. */
+/** Manages the role, appends and ISR of one local replica. Only this class advances the high watermark. */
 export class Partition {
   readonly #ports: PartitionPorts
   readonly identity: LogIdentity
   readonly state: PartitionState
   readonly meters: TopicMeters
   settings: LogConfig
-  /** The current metadata. The role is updated to match as soon as the log is no longer busy. */
+  /** The current metadata. The partition's role is updated to match it as soon as the log is no longer busy. */
   metadata: PartitionMetadata
   log: PartitionLog | undefined
   /** An operation that needs exclusive access to the log, such as opening or truncating it. */
@@ -99,13 +99,13 @@ export class Partition {
    *
    * - True for a replica that was assigned while this process was running. The controller counts such a replica as in
    *   sync only if the partition is empty or the replica has caught up.
-   * - True after the controller has withdrawn a damaged replica.
+   * - True after the controller has removed a damaged replica from the ISR.
    * - False for a replica that predates this process, because its records may be in an offline log dir.
    */
   isNew: boolean
   /** The bytes that this broker has appended as leader since the process started hosting the partition. */
   appendedBytes = 0
-  /** The epoch since which this broker has been the leader without interruption. Only meaningful on the leader. */
+  /** The epoch in which this broker's current, uninterrupted leadership began. Only meaningful on the leader. */
   leadingSinceEpoch = 0
   /** True if the partition was deleted or its replica was moved to another broker. */
   removed = false
@@ -194,8 +194,8 @@ export class Partition {
   }
 
   /**
-   * Continues as leader in the next epoch. No other broker was the leader in between, so the log is unchanged and
-   * pending requests stay pending. This prevents requests from failing when a reassignment ends.
+   * Continues as the leader in the next epoch. No other broker was the leader in between, so the log is unchanged and
+   * pending requests are kept. This prevents requests from failing when a reassignment ends.
    */
   continueLeading(): void {
     const { role } = this.state
@@ -219,7 +219,7 @@ export class Partition {
     this.#endRole(role)
   }
 
-  /** Stops leading or following, since this broker cannot use its replica in this epoch. */
+  /** Stops leading or following because this broker cannot use its replica in this epoch. */
   becomeOffline(reason: string, level: 'warn' | 'error'): void {
     const { role } = this.state
     this.#ports.context.logger[level]({ partition: this.name, reason }, 'A replica is offline on this broker')
@@ -227,7 +227,7 @@ export class Partition {
     this.#endRole(role)
   }
 
-  /** Called after the state has changed, so that the requests that fail here already see the new role. */
+  /** Must be called after the state has changed, so that the requests that fail here see the new role. */
   #endRole(role: PartitionState['role']): void {
     for (const fetch of this.fetches) fetch.lost()
     if (role.kind === 'follower') return this.#ports.fetcher.unfollow(this)
@@ -247,7 +247,7 @@ export class Partition {
 
   // --- records
 
-  /** Appends as leader and pushes to the followers. The high watermark may move past the batch before this returns. */
+  /** Appends records and pushes them to the followers. The batch may be committed before this method returns. */
   append({ request, entry, preparedFor }: LeaderAppend): Result<AppendedBatch, AppendRefusal> {
     const { leader, openLog: log } = this
     if (leader === undefined) invariant(false, 'only a leader can append', { partition: this.name })
@@ -262,7 +262,7 @@ export class Partition {
       transactionGuard: entry.transactionGuard,
       transactionVersion: entry.transactionVersion
     })
-    // Hand over leadership only if no follower is lagging. The next leader then has all acks=1 records too.
+    // Hand over leadership only if no follower is lagging, so that the next leader also has all acks=1 records.
     if (!appended.ok && log.room !== 'enough' && !this.hasLaggingFollowers) this.#handOver()
     if (!appended.ok || appended.value.duplicate) return appended
     this.appendedBytes += entry.records.length
@@ -272,7 +272,7 @@ export class Partition {
     return appended
   }
 
-  /** Appends pushed records and adopts the leader's high watermark. Verify first that the logs match. (B12, P11) */
+  /** Appends pushed records and adopts the leader's high watermark. The logs must be known to match. (B12, P11) */
   appendAsFollower(
     records: Buffer | undefined,
     leaderHighWatermark: number,
@@ -309,7 +309,7 @@ export class Partition {
 
   // --- consumers
 
-  /** Whether this follower will soon have all committed records. If not, only the leader knows where they end. */
+  /** Whether this follower will soon have all committed records. If not, only the leader knows the latest offset. */
   get keepsUp(): boolean {
     return this.metadata.isr.includes(this.state.self) && this.#ports.fetcher.isFollowing(this)
   }
@@ -331,7 +331,7 @@ export class Partition {
     log.onProgress((_, progress) => this.#logProgressed(log, progress))
   }
 
-  /** Runs `work` on the log. The partition does not take its next role until the work has finished. */
+  /** Runs `work` on the log. The partition does not change its role until the work has finished. */
   exclusively(work: () => Promise<void>): Promise<void> {
     invariant(this.busy === undefined, 'only one operation may run on a log at a time', { partition: this.name })
     this.busy = work().finally(() => {
@@ -361,13 +361,13 @@ export class Partition {
     this.completeDeletions()
   }
 
-  /** Hands over leadership if a full disk keeps records from being committed. The other replicas can commit them. */
+  /** Hands over leadership if this broker's full disk prevents commits. The other replicas can still commit. */
   #diskSpaceChanged(log: PartitionLog): void {
     if (this.state.role.kind === 'follower') this.#ports.fetcher.acknowledge(this)
     if (log.room === 'full' && this.committed.size + this.flushed.size > 0) this.#handOver()
   }
 
-  /** Requests another leader, because this broker's disk is too full to accept records from producers. */
+  /** Asks for a different leader, because this broker's disk is too full to accept records from producers. */
   #handOver(): void {
     const { leader } = this
     if (leader === undefined || leader.replicas.length === 1 || this.#handingOver?.isOver === false) return
@@ -397,7 +397,7 @@ export class Partition {
     this.sessions.get(follower)?.wake()
   }
 
-  /** A follower that has run out of disk space holds up the other replicas until it leaves the ISR. */
+  /** A follower that has run out of disk space delays commits until it leaves the ISR. */
   followerIsLowOnSpace(): void {
     if (this.hasLaggingFollowers) this.maybeShrinkIsr()
   }
@@ -422,9 +422,9 @@ export class Partition {
   }
 
   /**
-   * Completes DeleteRecords requests once the low watermark reaches their offsets. Requests keep waiting while the ISR
-   * is below min.insync.replicas, because an offline replica that still has the records could become the next leader
-   * (KIP-966).
+   * Completes DeleteRecords requests once the low watermark reaches their offsets. The requests keep waiting while the
+   * ISR is below min.insync.replicas, because an offline replica that still has the records could become the next
+   * leader (KIP-966).
    */
   completeDeletions(): void {
     const { leader, deletions, settings } = this
@@ -435,7 +435,7 @@ export class Partition {
 
   // --- the in-sync replicas
 
-  /** Returns why writes with acks=all must be rejected, or undefined if enough replicas are in sync and connected. */
+  /** Returns the reason to reject acks=all writes, or undefined if enough replicas are in sync and connected. */
   explainMinIsr(): string | undefined {
     const { clock, limits } = this.#ports.context
     const { leader } = this
@@ -482,7 +482,10 @@ export class Partition {
     this.watchAbsentFollowers()
   }
 
-  /** Asks the controller to remove unreachable followers, or to elect one of them if too few replicas would remain. */
+  /**
+   * Asks the controller to remove unreachable followers from the ISR. If too few replicas would remain, asks it to
+   * elect one of those followers instead.
+   */
   #continueWithoutLost(leader: LeaderState): void {
     const { context, alterPartition } = this.#ports
     const lost = lostAmong(context, leader, leader.isr.current)
@@ -541,7 +544,7 @@ export class Partition {
     alterPartition.submit(new IsrUpdate(context, this, { leader, proposal }))
   }
 
-  /** After a proposal is decided, the high watermark no longer waits for removed or rejected followers. */
+  /** Once a proposal is decided, the high watermark stops waiting for followers that are not in the new ISR. */
   isrDecided(result: 'applied' | 'refused'): void {
     this.advanceHighWatermark()
     // Another follower may have caught up in the meantime.
@@ -549,7 +552,7 @@ export class Partition {
     else this.#ports.isrChecks.checkSoon(this)
   }
 
-  /** The leader must use the same effective replication factor as the controller during a reassignment. */
+  /** During a reassignment, the leader must use the same effective replication factor as the controller. */
   #leadership(): PartitionMetadata {
     const { metadata } = this
     const moving = this.#ports.context.image.reassignment(this.topicId, this.index)

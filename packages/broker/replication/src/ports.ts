@@ -18,13 +18,13 @@ export interface IsrAuthority {
 
 /** Tracks whether the active controller responds to this broker. */
 export interface ControllerContact {
-  /** The monotonic time at which a heartbeat or registration began to wait for a response, if one is waiting. */
+  /** When the broker began to wait for a heartbeat or registration response (monotonic time), if it is waiting. */
   silentSinceMs(): number | undefined
   /** Sends a heartbeat now. */
   probe(): void
 }
 
-/** Runs the protocol package's `prepareBatch` off the event loop. If the promise rejects, the batch is not at fault. */
+/** Runs the protocol package's `prepareBatch` off the event loop. A rejection does not mean that the batch is bad. */
 export type PrepareBatch = (batch: Buffer, rules: BatchRules) => Promise<Result<Buffer, RecordsFault>>
 
 /** The follower's end of a Follow stream. */

@@ -66,7 +66,7 @@ export interface ReplicaManagerOptions {
   /** Undefined if this broker has no tiered storage. */
   readonly coldRecordsOf?: ColdRecordsOf | undefined
   readonly tierRemainsOf?: TierRemainsOf | undefined
-  /** Sends the controller a fire-and-forget hint that the stream to or from a broker has broken. */
+  /** Sends the controller a hint that the stream to or from a broker has broken. There is no response. */
   readonly reportPeerDown: (broker: BrokerId) => void
   readonly onSettled?: () => void
   readonly detector: FailureDetector
@@ -78,7 +78,7 @@ export interface ReplicaManagerOptions {
   readonly limits?: Partial<ReplicationLimits>
 }
 
-/** Manages all partitions of one broker. It assigns their roles according to the metadata and serves requests. */
+/** Manages all partitions of one broker. It applies the roles from the metadata and serves requests. */
 export class ReplicaManager implements Replicas {
   readonly #isolation: IsolationWatch
   readonly #partitions: HostedPartitions
@@ -217,7 +217,7 @@ export class ReplicaManager implements Replicas {
     this.#listeners.push(listener)
   }
 
-  /** Fails pending requests with NOT_LEADER_OR_FOLLOWER and closes all streams. Resolves when logs may be closed. */
+  /** Fails pending requests with NOT_LEADER_OR_FOLLOWER and closes all streams. The logs may be closed afterward. */
   async shutdown(): Promise<void> {
     this.#metadata.stop()
     this.#partitions.close()

@@ -64,14 +64,17 @@ export interface FetchEntry {
 
 /** Memory for the records of one fetch. It is requested once, before the first read. */
 export interface FetchMemory {
-  /** Returns how many bytes may be read now, from 0 to `wantedBytes`. The log has at least `atLeastBytes` to read. */
+  /** Returns how many bytes may be read now, from 0 to `wantedBytes`. The log has at least `atLeastBytes` ready. */
   tryTake(atLeastBytes: number, wantedBytes: number): number
   /**
-   * Use this after `tryTake` has returned 0. Calls `granted` once memory is available, or with 0 on timeout. The
-   * callback is skipped if the client is no longer waiting for the response.
+   * Waits for memory after `tryTake` has returned 0. Calls `granted` once memory is available, or calls it with 0 on
+   * timeout. The callback is skipped if the client is no longer waiting for the response.
    */
   wait(atLeastBytes: number, wantedBytes: number, granted: (bytes: number) => void): void
-  /** Requests extra memory for a batch that exceeds the grant. Calls `granted` with true, or with false on timeout. */
+  /**
+   * Asks for extra memory for a batch that exceeds the memory granted so far. Calls `granted` with true on success, or
+   * with false on timeout.
+   */
   waitForBatch(bytes: number, granted: (has: boolean) => void): void
   took(bytes: number): void
 }
@@ -90,9 +93,9 @@ export interface FetchRequest {
   readonly entries: readonly FetchEntry[]
   /** If undefined, only leaders serve the fetch. */
   readonly followerReads?: FollowerReads | undefined
-  /** If false, the fetch requests tiered records but does not wait for them longer than `maxWaitMs`. */
+  /** If false, the fetch still asks for tiered records, but it waits at most `maxWaitMs` for them. */
   readonly waitsForTier?: boolean | undefined
-  /** Set by readers that decode records. A damaged batch then fails the log, so that another replica takes over. */
+  /** Set by readers that decode records. If a batch is damaged, the log fails and another replica takes over. */
   readonly checkCrc?: boolean | undefined
   /** If true, the returned records may be placeholders for a `FileSlice`. Cannot be combined with `checkCrc`. */
   readonly allowsSlices?: boolean | undefined
@@ -107,9 +110,9 @@ export interface FetchOutcome {
   readonly logStartOffset: Offset
   /** Complete record batches below the high watermark. */
   readonly records: Buffer
-  /** The caller may release this when it has finished with `records`. */
+  /** The caller may release this lease when it is done with `records`. */
   readonly lease?: Lease | undefined
-  /** The aborted transactions that overlap the records, for read_committed; undefined otherwise. */
+  /** The aborted transactions that overlap the records. Only set for read_committed fetches. */
   readonly aborted: readonly AbortedTransaction[] | undefined
   readonly divergingEpoch: { readonly epoch: LeaderEpoch; readonly endOffset: Offset } | undefined
   readonly leaderHint: LeaderHint | undefined
@@ -117,7 +120,7 @@ export interface FetchOutcome {
   readonly preferredReplica?: BrokerId | undefined
 }
 
-/** Kafka's special timestamps of ListOffsets (protocol key 2). */
+/** The special timestamp values in Kafka's ListOffsets request (API key 2). */
 export const OffsetSpec = {
   latest: -1,
   earliest: -2,
@@ -162,8 +165,8 @@ export interface EpochEndOutcome {
 }
 
 /**
- * Describes how a leader lost contact with the controller and with an electable replica. Such a leader may have been
- * replaced without knowing it.
+ * Describes how a leader lost contact with both the controller and a replica that could be elected. Such a leader may
+ * have been replaced without knowing it.
  *
  * - 'cut-off': messages are being dropped, so the other nodes are probably running.
  * - 'alone': connections were reset or closed, so the other nodes have probably stopped. A firewall or proxy can have
@@ -172,13 +175,13 @@ export interface EpochEndOutcome {
 export type Isolation = 'cut-off' | 'alone'
 
 /**
- * The interface through which Kafka handlers and coordinators use the partitions on this broker. A request has one
- * callback rather than one promise per partition. Outcomes are in the order of the entries.
+ * The interface through which Kafka handlers and coordinators use the partitions on this broker. Each request has a
+ * single callback rather than one promise per partition. The outcomes are in the same order as the entries.
  */
 export interface Replicas {
   /** Appends as leader. With acks=-1, `done` is called once the records are committed, or on timeout. */
   append(request: AppendRequest, done: (outcomes: readonly AppendOutcome[]) => void): void
-  /** Reads records, waiting up to `maxWaitMs` for `minBytes`. Returns a function that cancels the wait. */
+  /** Reads records. Waits up to `maxWaitMs` for `minBytes` to arrive. Returns a function that cancels the wait. */
   fetch(request: FetchRequest, done: (outcomes: readonly FetchOutcome[]) => void): () => void
   /** Reads local replicas (leader or follower) immediately. Used by tools that compare replicas. */
   readCopies(entries: readonly FetchEntry[], maxBytes: number): Promise<readonly FetchOutcome[]>
@@ -196,7 +199,7 @@ export interface Replicas {
   deleteRecords(entry: DeleteRecordsEntry, options: { readonly timeoutMs: number }): Promise<DeleteRecordsOutcome>
   /** Returns the log of a partition that this broker leads, or an error code. */
   ledLog(topicId: TopicId, partition: PartitionIndex): Result<LedLog, number>
-  /** Returns the producers in the local log. Works on both leaders and followers. */
+  /** Returns the producers that are known to the local log. Works on both leaders and followers. */
   activeProducers(
     topicId: TopicId,
     partition: PartitionIndex
@@ -207,22 +210,22 @@ export interface Replicas {
     partition: PartitionIndex,
     producer: { readonly producerId: ProducerId; readonly producerEpoch: ProducerEpoch }
   ): ProducerTransaction & { readonly errorCode: number }
-  /** Reports that a client's batch was rejected before `append` and will be retried. See `PartitionLog.postpone`. */
+  /** Reports that a batch was rejected before it reached `append` and will be retried. See `PartitionLog.postpone`. */
   postpone(entry: AppendEntry): void
   /**
-   * Reads everything from the log start offset up to the current high watermark, for a coordinator that is loading its
-   * state. `onRecords` receives complete batches in order. Rejects if the leadership is lost.
+   * Reads everything from the log start offset up to the current high watermark. A coordinator uses this to load its
+   * state. `onRecords` receives complete batches in order. Rejects if this broker loses leadership.
    */
   scan(topicId: TopicId, partition: PartitionIndex, onRecords: (records: Buffer) => void): Promise<void>
-  /** Whether this broker or one of its leaders may have lost leadership without knowing it. The call is cheap. */
+  /** Whether this broker or a leader that it follows may have unknowingly lost leadership. The call is cheap. */
   isolation(): Isolation | undefined
   onLeadership(listener: (event: LeadershipEvent) => void): void
 }
 
-/** Gives a long-lived reader, such as a share group, access to a leader's log. It is valid until `lost` is called. */
+/** Gives a long-lived reader, such as a share group, access to a leader's log until `lost` is called. */
 export interface LedLog {
   readonly topic: string
-  /** The epoch in which the log was obtained. The log stays valid in later epochs if the leader does not change. */
+  /** The epoch in which this object was obtained. The object stays valid as long as the leader does not change. */
   readonly leaderEpoch: LeaderEpoch
   readonly logStartOffset: Offset
   readonly logEndOffset: Offset
@@ -231,8 +234,9 @@ export interface LedLog {
   readableEnd(readCommitted: boolean): Offset
   bytesBetween(fromOffset: number, toOffset: number): number
   /**
-   * Checks whether records were lost before this broker became leader, as in an unclean election. It considers what the
-   * leader of `epoch` served below `endOffset`. After a loss, it returns the first offset at which this log may differ.
+   * Checks whether records were lost before this broker became the leader, for example in an unclean election. The
+   * check covers the records that the leader of `epoch` served below `endOffset`. If records were lost, returns the
+   * first offset at which this log may differ.
    */
   divergedAt(epoch: number, endOffset: number): Offset | undefined
   watch(watcher: LogWatcher): void

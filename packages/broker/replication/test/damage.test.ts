@@ -5,9 +5,9 @@ import { ErrorCode } from '@gregor/protocol'
 import { p0, SimCluster, topicId, valuesOf } from './support/sim-cluster.ts'
 
 const segment = '/data/orders-0/00000000000000000000.log'
-/** A position within the records of a segment's first batch. */
+/** A byte position inside the records of a segment's first batch. */
 const inFirstBatch = 70
-/** A time by which the scrubber has started. */
+/** The scrubber has started by this time. */
 const scrubMs = 11_000
 
 function recordingLogger(lines: string[]): Logger {

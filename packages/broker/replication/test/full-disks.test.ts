@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals'
 import { ErrorCode } from '@gregor/protocol'
 import { SimCluster, valuesOf } from './support/sim-cluster.ts'
 
-/** Three brokers with one record each. Broker 1 leads. */
+/** Three brokers with one record each. Broker 1 is the leader. */
 async function filled(): Promise<SimCluster> {
   const cluster = await SimCluster.start({ minIsr: 2 })
   cluster.append(1, ['first'])

@@ -213,7 +213,8 @@ test('a queued change is not lost when an older change is decided in the meantim
   cluster.controllerSilent = true
   cluster.freeDisk(3)
   await cluster.settle()
-  // The change is applied, but its response is lost. The leader will retry even though the metadata shows the result.
+  // The change is applied, but the response is lost. The leader will retry even though the metadata already shows the
+  // change.
   const first = cluster.calls.shift()!
   controller.alterPartition(first.from.id, first.epoch, first.changes)
   first.reject(new Error('no response'))

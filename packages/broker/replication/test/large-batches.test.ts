@@ -4,7 +4,7 @@ import { CompressionCodec, ErrorCode } from '@gregor/protocol'
 import fc from 'fast-check'
 import { SimCluster, valuesOf } from './support/sim-cluster.ts'
 
-/** The limits are scaled down a thousandfold, so that hundreds of large batches run quickly. */
+/** The limits are divided by 1000, so that tests with hundreds of large batches run quickly. */
 const config = {
   messageBytesMax: 1000,
   wholePushBytesMax: 64_000,

@@ -47,8 +47,8 @@ const fromFollower = fc.record({
 })
 
 /**
- * Candidate batches to follow the first record. Each has one corrupted byte. In half of them, the checksum still
- * matches.
+ * Generates batches that could follow the first record. Each has one corrupted byte. In half of them, the checksum
+ * still matches.
  */
 const records = fc
   .record({

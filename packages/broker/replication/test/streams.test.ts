@@ -375,7 +375,7 @@ test('B17: a failure of one partition does not stop the other partitions on the 
   await cluster.settle()
   expect(other.outcome?.errorCode).toBe(ErrorCode.NONE)
   expect(cluster.log(2, 0).logEndOffset).toBe(0)
-  // The damaged push is also requested again.
+  // The follower also requests the damaged push again.
   await cluster.advance(1100)
   expect(await valuesOf(cluster.log(2, 0))).toEqual(['0:a'])
 })

@@ -11,7 +11,7 @@ export function addressText({ host, port }: HostPort): string {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
 }
 
-/** IPv6 addresses are normally in brackets. Without brackets, the last colon separates the port, as in Kafka. */
+/** IPv6 addresses are normally in brackets. If there are no brackets, the port follows the last colon, as in Kafka. */
 const addressPattern =
   /^(?:\[([0-9a-fA-F:.]+(?:%[\w.-]+)?)\]|((?:[0-9a-fA-F]*:){2,}[0-9a-fA-F.]*|[^\s:@/[\]]*)):(\d{1,5})$/
 
@@ -23,8 +23,8 @@ export function parseAddress(text: string): HostPort | undefined {
 }
 
 /**
- * Whether this host means all local addresses, both IPv4 and IPv6. In Java, 0.0.0.0 covers IPv6 too, so Kafka config
- * files that use it also work on IPv6-only networks.
+ * Whether this host stands for all local addresses, both IPv4 and IPv6. In Java, 0.0.0.0 also covers IPv6, so Kafka
+ * config files that use it work on IPv6-only networks.
  */
 export function isAnyHost(host: string): boolean {
   return ['', '0.0.0.0', '::'].includes(host)

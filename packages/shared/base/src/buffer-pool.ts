@@ -16,9 +16,9 @@ interface Block {
 }
 
 /**
- * Permission to use a pooled buffer. The buffer is reused once all of its leases have been released. Releasing is
- * optional: a buffer with an unreleased lease is never reused and is garbage-collected like any other. If code cannot
- * tell when its last view of the buffer goes away, it must keep the lease.
+ * Permission to use a pooled buffer. The buffer is reused once all of its leases have been released. Releasing a lease
+ * is optional: a buffer with an unreleased lease is never reused and is garbage-collected like any other. Code that
+ * cannot tell when its last view of the buffer goes away must not release the lease.
  */
 export class Lease {
   readonly #block: Block
@@ -49,8 +49,8 @@ export class Lease {
 }
 
 /**
- * Reuses the buffers that hold record data. V8 marks the entire heap each time another 64 MB of buffers outlive the
- * young generation. Without a pool, that would take a quarter of a busy broker's CPU time (ADR 0023).
+ * Reuses the buffers that hold record data. V8 runs a full mark phase whenever another 64 MB of buffers have outlived
+ * the young generation. Without a pool, marking would take a quarter of a busy broker's CPU time (ADR 0023).
  */
 export class BufferPool {
   /** The maximum total size of unused buffers. */
@@ -90,7 +90,7 @@ export class BufferPool {
     while (this.#idleBytes > this.idleBytesMax) this.#dropOne()
   }
 
-  /** Call this regularly. Frees the memory that has been unused for several seconds and returns the amount. */
+  /** Frees the memory that has been unused for several seconds and returns the amount freed. Call this regularly. */
   trim(nowMs: number): number {
     if (nowMs - this.#trimmedMs < TRIM_MS) return 0
     const before = this.#idleBytes
@@ -100,7 +100,7 @@ export class BufferPool {
     return before - this.#idleBytes
   }
 
-  /** Drops a buffer from the size class that uses the most memory, so that old workloads cannot keep the pool full. */
+  /** Drops a buffer from the size class that uses the most memory, so that obsolete sizes cannot fill the pool. */
   #dropOne(): void {
     let largest = 0
     let largestBytes = 0

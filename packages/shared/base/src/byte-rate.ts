@@ -1,12 +1,12 @@
 /** Kafka's Long.MAX_VALUE, rounded to the nearest double. */
 export const NO_LIMIT = 2 ** 63
 
-/** The burst that is allowed after an idle period. Without it, slightly late timers would lower the rate. */
+/** The size of the burst that is allowed after an idle period. Without a burst, late timers would lower the rate. */
 const BURST_MS = 50
 
 /**
- * A token bucket for bytes. A transfer may exceed the current allowance, and later transfers then wait until the debt
- * is paid. This enforces the rate for transfers of any size.
+ * A token bucket for bytes. A transfer may exceed the current allowance. Later transfers then wait until the debt is
+ * repaid, so the rate is enforced for transfers of any size.
  */
 export class ByteRate {
   #bytesPerSecond: number
@@ -24,7 +24,7 @@ export class ByteRate {
     return this.#bytesPerSecond
   }
 
-  /** Caps any existing debt at one second's worth of bytes. At a low rate, repaying it could otherwise take hours. */
+  /** Also caps the debt at one second's worth of bytes. Otherwise, repaying it at a low rate could take hours. */
   setRate(bytesPerSecond: number, nowMs: number): void {
     this.#refill(nowMs)
     this.#bytesPerSecond = bytesPerSecond
@@ -37,7 +37,7 @@ export class ByteRate {
     this.#allowed = Math.min(this.#allowed - bytes, this.#burst)
   }
 
-  /** Returns how long to wait before sending more: 0 if sending is allowed now, otherwise at least 1 ms. */
+  /** Returns 0 if more bytes may be sent now. Otherwise, returns the time to wait, which is at least 1 ms. */
   waitMs(nowMs: number): number {
     this.#refill(nowMs)
     if (this.#allowed > 0) return 0

@@ -1,10 +1,10 @@
 import type { FileHandle } from './ports.ts'
 
-/** Smaller slices cost more in system calls than they save in copies. */
+/** For smaller slices, the extra system calls cost more than copying the data would. */
 export const SLICE_BYTES_MIN = 128 * 1024
 export const SLICE_BYTES_MAX = 8 * 1024 * 1024
 
-/** A range of a file that a response refers to, so that the kernel can send it without a copy (ADR 0025). */
+/** A file range that is part of a response. The kernel can send the range without copying it (ADR 0025). */
 export interface FileSlice {
   readonly position: number
   readonly length: number
@@ -17,8 +17,8 @@ const slices = new WeakMap<Uint8Array, FileSlice>()
 let unused: Buffer | undefined
 
 /**
- * Returns a buffer of the slice's length, which encoders, quotas and metrics can handle like any other records. Its
- * content is meaningless. The socket must replace it by using `sliceOf`.
+ * Returns a placeholder buffer with the same length as the slice. Encoders, quotas and metrics can treat it like any
+ * other records. Its content is meaningless, so the socket must call `sliceOf` and send the slice instead.
  */
 export function placeholderFor(slice: FileSlice): Buffer {
   const placeholder = (unused ??= Buffer.alloc(SLICE_BYTES_MAX)).subarray(0, slice.length)

@@ -8,11 +8,11 @@ type Branded<Base, Name extends string> = Base & { readonly [brand]: Name }
 
 /** A record's position in a partition. It must be below 2^53, which is enough for 28 years at 10 M records/s. */
 export type Offset = Branded<number, 'Offset'>
-/** Increases with each leader change of a partition. -1 means unknown. */
+/** The leader epoch increases whenever the leader of a partition changes. A value of -1 means unknown. */
 export type LeaderEpoch = Branded<number, 'LeaderEpoch'>
 /** Version of a partition's leader/ISR state at the controller. */
 export type PartitionEpoch = Branded<number, 'PartitionEpoch'>
-/** The metadata log position at which a broker registered. It identifies one run of the broker. -1 means none. */
+/** The metadata log position at which a broker registered, or -1. It identifies one incarnation of the broker. */
 export type BrokerEpoch = Branded<number, 'BrokerEpoch'>
 /** The `node.id` of a broker or controller. -1 means none. */
 export type BrokerId = Branded<number, 'BrokerId'>
@@ -21,7 +21,7 @@ export type PartitionIndex = Branded<number, 'PartitionIndex'>
 export type ProducerId = Branded<number, 'ProducerId'>
 /** The epoch of a producer id. -1 means none. */
 export type ProducerEpoch = Branded<number, 'ProducerEpoch'>
-/** A 16-byte uuid as 22 characters of URL-safe base64, the way Kafka prints it. */
+/** A 16-byte uuid, written as 22 characters of URL-safe base64 as in Kafka. */
 export type TopicId = Branded<string, 'TopicId'>
 /** Wall-clock milliseconds since 1970. -1 means none. */
 export type TimestampMs = Branded<number, 'TimestampMs'>

@@ -1,9 +1,9 @@
-/** Indicates a bug. It terminates the process, so that corruption cannot spread. */
+/** This error indicates a bug. It terminates the process, so that corruption cannot spread. */
 export class InvariantError extends Error {
   override readonly name = 'InvariantError'
 }
 
-/** Throws an InvariantError, which terminates the process, unless `condition` is true. `what` states the invariant. */
+/** Throws an InvariantError if `condition` is false. That error terminates the process. `what` states the invariant. */
 export function invariant(
   condition: unknown,
   what: string,
@@ -12,7 +12,7 @@ export function invariant(
   if (!condition) throw new InvariantError(`${what} ${JSON.stringify(values)}`)
 }
 
-/** For the default branch of an exhaustive switch. Fails to compile if a case is missing. */
+/** Call this in the default branch of an exhaustive switch. The call fails to compile if a case is missing. */
 export function unreachable(value: never): never {
   throw new InvariantError(`unreachable: ${JSON.stringify(value)}`)
 }

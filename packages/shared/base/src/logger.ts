@@ -18,8 +18,8 @@ export type LogLevel = (typeof logLevels)[number]
 const rootName = 'root'
 
 /**
- * The named loggers of a process. Levels can be changed at runtime, and a logger without its own level uses the level
- * of `root`. All loggers write to one sink, which must not filter by level.
+ * The named loggers of a process. Levels can be changed at runtime. A logger that has no level of its own uses the
+ * level of `root`. All loggers write to one sink, which must not filter by level.
  */
 export class LoggerTree {
   readonly root: Logger
@@ -64,7 +64,7 @@ export class LoggerTree {
   }
 }
 
-/** Forwards a message only if its level is not below the level that `least` currently returns. */
+/** Forwards a message only if its level is at or above the level that `least` currently returns. */
 function leveled(sink: Logger, least: () => number): Logger {
   const at =
     (method: 'trace' | 'debug' | 'info' | 'warn' | 'error', rank: number) =>

@@ -7,7 +7,7 @@ export interface MetricDefinition {
   readonly type: 'counter' | 'gauge' | 'histogram' | 'summary'
   readonly help: string
   readonly labels?: readonly string[]
-  /** Upper bounds of a histogram, ascending. */
+  /** The upper bounds of a histogram's buckets, in ascending order. */
   readonly buckets?: readonly number[]
 }
 
@@ -20,12 +20,12 @@ export interface Gauge {
 export interface Histogram {
   observe(value: number): void
 }
-/** Like Kafka's histograms, a summary reports quantiles of recent values, plus the count and sum of all values. */
+/** Reports the quantiles of recent values, like Kafka's histograms. Also reports the count and sum of all values. */
 export interface Summary {
   observe(value: number): void
 }
 
-/** Records metrics. Get an instrument once per label set and keep it, because lookups are too slow for hot paths. */
+/** A metrics registry. Get an instrument once per label set and keep it, because lookups are too slow for hot paths. */
 export interface Metrics {
   counter(definition: MetricDefinition, labels?: Readonly<Record<string, string>>): Counter
   gauge(definition: MetricDefinition, labels?: Readonly<Record<string, string>>): Gauge

@@ -1,7 +1,7 @@
 /**
- * The ports through which drivers use the operating system. Adapters in the `io/` directories implement them, and the
- * simulator has its own implementations. Other code must not use Date.now, Math.random, setTimeout, node:fs, node:net
- * and the like.
+ * The interfaces through which drivers access the operating system. The adapters in the `io/` directories implement
+ * them. The simulator has its own implementations. Other code must not use Date.now, Math.random, setTimeout, node:fs,
+ * node:net and the like.
  */
 
 export interface Clock {
@@ -49,11 +49,11 @@ export interface FileHandle {
   sync(): Promise<void>
   truncate(size: number): Promise<void>
   size(): Promise<number>
-  /** Whether `sendTo` could send the entire range now. Files that can never be sent directly may omit both methods. */
+  /** Whether `sendTo` could send the entire range now. A file that can never be sent directly may omit both methods. */
   isSendable?(position: number, length: number): Promise<boolean>
   /**
-   * Sends the start of a range without copying it. Resolves with the number of bytes sent. That number is 0 if the call
-   * would have to wait for the socket or the disk, or if it fails.
+   * Sends as much of a range as possible without copying it. Resolves with the number of bytes sent. That number is 0
+   * if the call fails or if it would block on the socket or the disk.
    */
   sendTo?(socket: SocketDescriptor, position: number, length: number): Promise<number>
   close(): Promise<void>
@@ -89,7 +89,7 @@ export interface FileSystem {
   ): Promise<{ readonly size: number; readonly folder: boolean; readonly modifiedMs: number } | undefined>
   /** Makes file creations, renames and removals in a directory durable. */
   syncDirectory(path: string): Promise<void>
-  /** Returns the free bytes on the disk that contains `path`. */
+  /** Returns the number of free bytes on the disk that contains `path`. */
   freeBytes(path: string): Promise<number>
   /** Returns the total size of the disk that contains `path`. */
   totalBytes(path: string): Promise<number>

@@ -41,7 +41,7 @@ export class ShortageRetry {
     this.#options = options
   }
 
-  /** Sets a deadline `ms` from now. Any work that is still waiting then fails with its original error. */
+  /** Sets a deadline `ms` from now. Work that is still waiting at the deadline fails with its original error. */
   waitUpTo(ms: number): void {
     this.#untilMs = this.#options.clock.monotonicMs() + ms
   }

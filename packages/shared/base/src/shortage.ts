@@ -36,8 +36,8 @@ export type TransientErrorCode = keyof typeof transientErrors
 const codes = Object.keys(transientErrors) as readonly TransientErrorCode[]
 
 /**
- * Returns the code of a transient error, or undefined for any other error. A transient error clears when the resource
- * is released, so callers should retry instead of giving up on a file, a disk or the process.
+ * Returns the code of a transient error, or undefined for any other error. A transient error goes away once the
+ * resource is available again, so callers should retry instead of giving up on a file, a disk or the process.
  */
 export function transientErrorCode(error: unknown): TransientErrorCode | undefined {
   if (typeof error !== 'object' || error === null) return undefined
@@ -47,7 +47,7 @@ export function transientErrorCode(error: unknown): TransientErrorCode | undefin
   return transientErrorCode(cause) ?? codes.find((passes) => isNamedIn(String(message), passes))
 }
 
-/** LevelDB reports the error's text, but Node workers report its code: "Worker initialization failure: EMFILE". */
+/** LevelDB errors contain the text. Node worker errors contain the code ("Worker initialization failure: EMFILE"). */
 function isNamedIn(message: string, code: TransientErrorCode): boolean {
   return message.includes(transientErrors[code].text) || message.endsWith(`: ${code}`)
 }

@@ -1,4 +1,4 @@
-/** A lazily allocated map. An empty `Map` takes 230 bytes, and a broker has tens of thousands of them. */
+/** A lazily allocated map. An empty `Map` takes 230 bytes, and a broker would have tens of thousands of empty maps. */
 export class SparseMap<Key, Value> {
   #entries: Map<Key, Value> | undefined
 

@@ -5,8 +5,8 @@ const SLICE_MS = 4
 const ITEMS_PER_SLICE_MAX = 32
 
 /**
- * Processes many items over several event-loop iterations, so that records and heartbeats are not held up. An item is
- * processed immediately if the current slice has time left. Otherwise it waits in a FIFO queue.
+ * Spreads the processing of many items over several event-loop iterations, so that records and heartbeats are not held
+ * up. An item is processed immediately if the current time slice has time left. Otherwise, it waits in a FIFO queue.
  */
 export class TimeSlicedQueue<Item> {
   readonly #scheduler: Scheduler
@@ -38,20 +38,20 @@ export class TimeSlicedQueue<Item> {
     else this.#waiting.add(item)
   }
 
-  /** If the item is queued, processes it immediately. */
+  /** Processes the item immediately if it is in the queue. */
   runNow(item: Item): void {
     if (!this.#waiting.delete(item)) return
     this.#work(item)
     if (this.idle) this.#onIdle()
   }
 
-  /** Reserves time in this slice so that the caller can process an item directly. If this returns false, use `add`. */
+  /** Reserves time in the current slice for processing an item directly. If this returns false, use `add`. */
   tryTakeSlot(): boolean {
     if (!this.#scheduled) this.#startSlice()
     return this.idle && this.#canContinue()
   }
 
-  /** Schedules the next slice as soon as the current one has any work, because that work may add more items. */
+  /** Schedules the next time slice as soon as the current one starts, because its work may add more items. */
   #startSlice(): void {
     this.#scheduled = true
     this.#left = ITEMS_PER_SLICE_MAX

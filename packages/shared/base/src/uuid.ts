@@ -18,14 +18,14 @@ export function uuidToBytes(text: string): Buffer {
   return bytes
 }
 
-/** Derives a distinct, deterministic uuid for each `place`. Used when one request creates several items. */
+/** Derives a distinct, deterministic uuid for each value of `place`. Used when one request creates several items. */
 export function uuidAt(place: number, first: string): string {
   const bytes = uuidToBytes(first)
   bytes.writeUInt32BE((bytes.readUInt32BE(12) + place) >>> 0, 12)
   return uuidFromBytes(bytes)
 }
 
-/** Kafka's text form of the 16 bytes at `offset`. */
+/** Returns the 16 bytes at `offset` as a uuid in Kafka's text form. */
 export function uuidFromBytes(bytes: Buffer, offset = 0): string {
   return bytes.toString('base64url', offset, offset + 16)
 }

@@ -94,7 +94,7 @@ function rebase(state: LogState, services: LogServices, baseOffset: Offset): voi
   if (empty !== undefined && empty.nameDurable) state.obsolete.push(empty)
 }
 
-/** Leaders and followers share this path, which keeps their logs identical. */
+/** Leaders and followers share this code path, so their logs stay identical. */
 function appendBatch(state: LogState, services: LogServices, source: Buffer, header: BatchHeader): void {
   const { sizeBytes } = header
   const baseOffset = Offset(header.baseOffset)

@@ -33,8 +33,8 @@ function isTimely({ baseTimestamp, maxTimestamp, count }: BatchHeader, config: L
 }
 
 /**
- * Prepares a small batch synchronously. A large batch would block the event loop, so this function returns an error
- * with the rules instead. The caller then prepares that batch in another thread.
+ * Prepares a small batch synchronously. Preparing a large batch would block the event loop, so the function instead
+ * returns an error that contains the rules. The caller then prepares that batch in another thread.
  */
 export function prepareQuickly(records: Buffer, header: BatchHeader, rules: BatchRules): Result<Buffer, AppendRefusal> {
   const { compression } = rules

@@ -16,7 +16,7 @@ import { batchRules, prepareQuickly } from './batch-rules.ts'
 import { checkWritable } from './check-writable.ts'
 
 export interface CheckedBatches {
-  /** The client's batches, modified only if the log config requires it. */
+  /** The client's batches. They are modified only if the log config requires it. */
   readonly records: Buffer
   readonly headers: readonly BatchHeader[]
   /** Set if the client resent a batch that the log already has. */
@@ -102,8 +102,8 @@ function checkOwnBatch(
 }
 
 /**
- * Before a batch opens a transaction, it must be verified after the end of the producer's last transaction in this
- * partition. Otherwise a late batch could open a hanging transaction and block all read_committed consumers (KIP-890).
+ * A batch may open a transaction only if it was verified after the producer's previous transaction ended in this
+ * partition. Otherwise, a late batch could open a hanging transaction and block all read_committed consumers (KIP-890).
  */
 function checkVerified(state: LogState, header: BatchHeader, guard: Offset | undefined): AppendRefusal | undefined {
   if (guard === undefined || !isTransactional(header.attributes) || isControl(header.attributes)) return undefined

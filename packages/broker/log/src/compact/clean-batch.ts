@@ -51,7 +51,10 @@ export function compactableRecords(batch: Buffer, header: BatchHeader): SkimmedR
   }
 }
 
-/** Returns the same bytes, a smaller batch with the same offsets, or undefined. Call it for every batch, in order. */
+/**
+ * Returns the batch unchanged, a smaller batch with the same offsets, or undefined if the batch is dropped. Must be
+ * called for every batch, in order.
+ */
 export function cleanBatch(batch: Buffer, header: BatchHeader, rules: CleaningRules): Buffer | undefined {
   const { newest, transactions } = rules
   if (isControl(header.attributes)) return cleanMarker(batch, header, rules)
@@ -72,9 +75,9 @@ export function cleanBatch(batch: Buffer, header: BatchHeader, rules: CleaningRu
 }
 
 /**
- * An end marker is retained for a while after its transaction's records are removed. A replica or consumer that has
- * read some of those records must still see the marker. The first pass that finds no records from the transaction
- * writes the delete horizon into the marker.
+ * An end marker is retained for a while after the records of its transaction are removed, because a replica or consumer
+ * that has read some of those records must still see the marker. The first pass that finds no records from the
+ * transaction writes the delete horizon into the marker.
  */
 function cleanMarker(batch: Buffer, header: BatchHeader, rules: CleaningRules): Buffer | undefined {
   if (readEndMarker(batch, header) === undefined) return batch
@@ -98,7 +101,7 @@ function isKept(bytes: Buffer, record: SkimmedRecord, header: BatchHeader, rules
   return record.valueBytes >= 0 || leftAlone || nowMs < (horizonIn(header) ?? Infinity)
 }
 
-/** Returns when tombstones may be deleted. The pass that removes the older values sets this time (KIP-534). */
+/** Returns the delete horizon for tombstones. It is set by the pass that removes the older values (KIP-534). */
 function horizonOf(kept: readonly SkimmedRecord[], header: BatchHeader, rules: CleaningRules): number | undefined {
   const known = horizonIn(header)
   if (known !== undefined || rules.leftAlone || header.lastOffset >= rules.newest.upTo) return known

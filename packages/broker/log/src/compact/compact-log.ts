@@ -78,8 +78,8 @@ function stableOffset(state: LogState): Offset {
 }
 
 /**
- * Runs one compaction pass over the log if one is due. The newest record of each key is retained at its offset. New
- * segments are written next to the old ones while appends and reads continue; only the swap needs exclusive access to
+ * Runs one compaction pass over the log if a pass is due. The newest record of each key is retained at its offset. New
+ * segments are written next to the old ones while appends and reads continue. Only the swap needs exclusive access to
  * the files.
  */
 export async function compactLog(
@@ -88,7 +88,7 @@ export async function compactLog(
   host: CompactionHost
 ): Promise<CompactionResult> {
   const result = { readBytes: 0, writtenBytes: 0, endedEarly: false }
-  // A truncation invalidates the plan, so it aborts the pass.
+  // A truncation invalidates the plan and must abort the compaction pass.
   const { generation } = state
   const { endOffset, isDue } = await planLog(state, services, host)
   if (!isDue || state.generation !== generation) return result

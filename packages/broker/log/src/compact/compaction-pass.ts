@@ -18,7 +18,7 @@ export interface PassOptions {
   readonly nowMs: number
   /** `delete.retention.ms` */
   readonly deleteRetentionMs: number
-  /** Aborted transactions, as entries of a transaction index. */
+  /** The aborted transactions, encoded as transaction index entries. */
   readonly aborted: Uint8Array<ArrayBuffer>
   /** Three numbers for each producer: its id, its epoch, and the offset of its last record or -1. */
   readonly producers: Float64Array<ArrayBuffer>
@@ -36,8 +36,9 @@ export interface CleanedBatches {
 export type DamagedAt = number
 
 /**
- * One compaction pass over a log. It first collects the keys of new records, and then cleans all batches from the start
- * of the log. All state that grows with the log is kept in this class, so that the pass can run outside the event loop.
+ * One compaction pass over a log. The pass first collects the keys of the new records. It then cleans all batches from
+ * the start of the log. This class holds all state that grows with the size of the log, so that the pass can run
+ * outside the event loop.
  */
 export class CompactionPass {
   readonly #from: Offset

@@ -23,7 +23,7 @@ export interface CompactionRules {
   readonly isUnfinished: boolean
   /** Base offset of the active segment. */
   readonly activeOffset: Offset
-  /** The first offset that is not replicated yet, not on disk yet, or part of an undecided transaction. */
+  /** The first offset that is not yet replicated, is not yet on disk, or belongs to an undecided transaction. */
   readonly stableOffset: Offset
   readonly nowMs: number
   readonly config: Pick<LogConfig, 'min.compaction.lag.ms' | 'max.compaction.lag.ms' | 'min.cleanable.dirty.ratio'>
@@ -39,7 +39,7 @@ export interface CompactionPlan {
   readonly waitMs: number
 }
 
-/** Follows Kafka's LogCleanerManager. `segments` is ordered oldest first and excludes the active segment. */
+/** Mirrors Kafka's LogCleanerManager. `segments` is ordered oldest first and excludes the active segment. */
 export function planCompaction(segments: readonly SegmentToCompact[], rules: CompactionRules): CompactionPlan {
   const { cleanedOffset, activeOffset, stableOffset, nowMs, config } = rules
   const minLagMs = config['min.compaction.lag.ms']

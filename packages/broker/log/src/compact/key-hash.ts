@@ -4,7 +4,7 @@
  * numbers.
  */
 export class KeyHash {
-  /** The result of the last call to `of`, in four 32-bit parts. */
+  /** The hash that the last call to `of` computed, split into four 32-bit parts. */
   first = 0
   second = 0
   third = 0

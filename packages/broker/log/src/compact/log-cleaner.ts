@@ -25,10 +25,10 @@ export interface LogCleanerOptions extends CleanerSettings {
 /** Minimum interval between two checks of the same log, regardless of the configured backoff. */
 const BACKOFF_MS_MIN = 100
 
-/** Backoff after a failed compaction of a log. */
+/** The backoff after the compaction of a log has failed. */
 const FAILURE_BACKOFF_MS = 300_000
 
-/** Compacts a log dir's logs one at a time, dirtiest first. A log is checked only when it changes or is due. */
+/** Compacts the logs of a log dir one at a time, dirtiest first. A log is checked only if it changed or is due. */
 export class LogCleaner {
   readonly #options: LogCleanerOptions
   readonly #throttler: Throttler
@@ -91,7 +91,7 @@ export class LogCleaner {
     this.#dueMs.set(log, Math.min(atMs, this.#dueMs.get(log) ?? Infinity))
   }
 
-  /** Keeps a single timer, for the log that is due first. */
+  /** Maintains a single timer, which is set for the log that is due first. */
   #wait(): void {
     const { clock, scheduler, logger } = this.#options
     let firstMs = Infinity

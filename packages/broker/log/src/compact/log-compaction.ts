@@ -8,7 +8,7 @@ import type { CleanableLog } from './log-cleaner.ts'
 import { StoppedError } from './throttler.ts'
 
 export interface CompactedLog {
-  /** Durably records that the log is compacted up to `offset`. */
+  /** Persists the offset up to which the log is compacted. */
   saveCleanedOffset(offset: Offset): Promise<void>
   /** Runs `work` with exclusive access to the log's files. */
   exclusively(work: () => Promise<void>): Promise<void>

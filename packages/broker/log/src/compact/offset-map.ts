@@ -1,7 +1,10 @@
 import { Offset } from '@gregor/base'
 import { KeyHash } from './key-hash.ts'
 
-/** 32-bit words per slot: three for the key hash and one for the offset (1-based, so that 0 marks a free slot). */
+/**
+ * The number of 32-bit words per slot. Three hold the key hash and one holds the offset. The offset is 1-based, so that
+ * 0 marks a free slot.
+ */
 const SLOT_NUMBERS = 4
 const SLOT_BYTES = SLOT_NUMBERS * Int32Array.BYTES_PER_ELEMENT
 const SLOTS_MIN = 8
@@ -18,7 +21,7 @@ export class OffsetMap {
   readonly #from: Offset
   readonly #hash: KeyHash
 
-  /** `from` is the lowest possible offset. `secret` (four 32-bit numbers) keeps clients from forging collisions. */
+  /** `from` is the lowest possible offset. `secret` (four 32-bit numbers) prevents forged hash collisions. */
   constructor(options: {
     readonly from: Offset
     readonly keysMax: number

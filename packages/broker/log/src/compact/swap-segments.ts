@@ -4,7 +4,7 @@ import { type LogServices, type LogState, uncacheThrough } from '../log-state.ts
 import { removeIndexFiles, removeSegment } from '../segment/remove-segment.ts'
 import type { Segment } from '../segment/segment.ts'
 
-/** Replaces a group of segments with the cleaned segment. New reads wait, and running reads are restarted. */
+/** Replaces a group of segments with the cleaned segment. New reads wait for the swap. Reads in progress restart. */
 export async function swapGroup(
   state: LogState,
   services: LogServices,

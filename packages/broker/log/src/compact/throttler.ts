@@ -6,7 +6,7 @@ const SLICE_MS = 5
 /** Thrown when a shutdown stops background work. */
 export class StoppedError extends Error {}
 
-/** Makes long-running background work yield every few milliseconds, and limits its I/O rate. */
+/** Limits the I/O rate of long-running background work and makes the work yield every few milliseconds. */
 export class Throttler {
   readonly #clock: Clock
   readonly #scheduler: Scheduler
@@ -29,7 +29,7 @@ export class Throttler {
     this.#wake?.()
   }
 
-  /** Counts bytes that were read or written. Returns true if the caller should call `rest` now. */
+  /** Adds to the number of bytes that were read or written. Returns true if the caller should call `rest` now. */
   spend(bytes: number): boolean {
     const nowMs = this.#clock.monotonicMs()
     this.#rate.spend(bytes, nowMs)

@@ -10,7 +10,7 @@ import { indexMaxTimestamp, type Segment } from '../segment/segment.ts'
 import type { RunningPass } from './compaction-pass.ts'
 import type { Throttler } from './throttler.ts'
 
-/** The number of bytes to write between syncs. Other syncs on the same disk have to wait for these bytes. */
+/** The number of bytes to write between syncs. Flushing them may delay other syncs on the same disk. */
 const SYNC_BYTES = 4 * 1024 * 1024
 
 interface CleaningOptions {
@@ -19,7 +19,7 @@ interface CleaningOptions {
   readonly throttler: Throttler
 }
 
-/** Cleans a group of segments into one synced file. Returns undefined if there is nothing to remove or merge. */
+/** Compacts a group of segments into one synced file. Returns undefined if there is nothing to remove or merge. */
 export async function cleanGroup(
   services: LogServices,
   group: readonly Segment[],

@@ -52,7 +52,7 @@ export class BackgroundWork {
     await Promise.all(this.#running)
   }
 
-  /** An offline log dir is not logged here, because its failure was already logged when it went offline. */
+  /** Errors from an offline log dir are ignored here, because the failure was logged when the dir went offline. */
   #logFailure(error: unknown): void {
     if (error instanceof LogDirOfflineError) return
     this.#logger.error({ error: asError(error) }, 'log dir maintenance failed and will be retried later')

@@ -72,7 +72,10 @@ async function claim(
   return lock
 }
 
-/** Detects earlier versions by their LevelDB lock, because their pid lock is invisible from other containers. */
+/**
+ * Uses the LevelDB lock to detect a running broker of an earlier version, because its pid lock is invisible from other
+ * containers.
+ */
 async function rejectEarlierVersion({ metadataDirectory, locks, fileSystem }: ClaimDirectoriesOptions): Promise<void> {
   const path = join(metadataDirectory, METADATA_LOG_LOCK)
   if ((await fileSystem.stat(path)) === undefined || !(await locks.isHeld(path))) return
@@ -81,7 +84,7 @@ async function rejectEarlierVersion({ metadataDirectory, locks, fileSystem }: Cl
   )
 }
 
-/** Aborts a startup that cannot succeed. This happens before anything changes in the healthy directories. */
+/** Aborts a startup that cannot succeed. The check runs before anything is modified in the healthy directories. */
 function rejectFatalFailures(
   { directories, metadataDirectory }: ClaimDirectoriesOptions,
   failures: ReadonlyMap<string, Error>

@@ -4,18 +4,19 @@ import { Mutex } from '../concurrency.ts'
 import { readText } from '../files/read-text.ts'
 
 type Mark =
-  /** The dir was used for logs. */
+  /** The dir has been used to store logs. */
   | 'used'
-  /** The dir was offline, and its logs may have been recreated in other dirs. */
+  /** The dir has been offline, so its logs may have been recreated in other dirs. */
   | 'missed'
   /** The dir was in use but was later found empty, so its logs are lost. */
   | 'lost'
 
 /**
- * Keeps a persistent record of which log dirs were used and which were offline. If a log cannot be found, it may be in
- * a missing dir. If a dir was offline, it may hold outdated copies. A single log dir cannot show that a copy is
+ * Persists which log dirs have been used and which have been offline. If a log cannot be found, it may be in a missing
+ * dir. If a dir has been offline, it may hold outdated copies. The broker cannot tell from one log dir that a copy is
  * outdated, because the newer copy may be in a missing dir. The history is therefore stored next to the metadata log,
- * which the broker always needs. The file has one line per mark, such as `used /path`. An operator may delete lines.
+ * without which the broker cannot run. The file has one line per entry, such as `used /path`. An operator may delete
+ * lines.
  */
 export class DirHistory {
   readonly #fileSystem: FileSystem
@@ -65,14 +66,14 @@ export class DirHistory {
     })
   }
 
-  /** Durably records that these dirs are offline. */
+  /** Persists the fact that these dirs are offline. */
   noteMissed(dirs: readonly string[]): Promise<void> {
     return this.#change((marks) => {
       for (const dir of dirs) marks.add(lineOf('missed', dir))
     })
   }
 
-  /** Call this when all dirs are online and no log has two copies. Errors are just logged. Stale marks are safe. */
+  /** Call this when all dirs are online and no log has two copies. A failure is harmless and is only logged. */
   forgetMissed(logger: Logger): Promise<void> {
     const changing = this.#change((marks) => {
       for (const dir of this.dirsWith('missed')) marks.delete(lineOf('missed', dir))
@@ -82,7 +83,7 @@ export class DirHistory {
     })
   }
 
-  /** Rewrites the file if the marks changed. Writes are serialized. */
+  /** Rewrites the file if `edit` changes the set of entries. Writes are serialized. */
   #change(edit: (marks: Set<string>) => void): Promise<void> {
     return this.#writes.run(async () => {
       const marks = new Set(this.#marks)

@@ -10,15 +10,16 @@ export interface DiskSpaceOptions {
   readonly path: string
   /** `log.dir.reserved.bytes`. A value of 0 disables the reserve. */
   readonly reservedBytes: number
-  /** Whether writes are waiting for disk space. Even a disk with free bytes can hit a quota or run out of inodes. */
+  /** Whether writes are waiting for disk space. A disk with free space can still hit a quota or run out of inodes. */
   readonly isFull: () => boolean
   readonly logger: Logger
 }
 
 /**
  * Tracks the free disk space of a log dir. When free space falls below a reserve, produce requests are rejected. The
- * reserve keeps deletes, retention, compaction, metadata changes and restarts working. Leaders and coordinators may use
- * half of the reserve for internal writes, because those writes are small or have already been agreed on.
+ * reserve ensures that deletions, retention, compaction, metadata changes and restarts still work. Leaders and
+ * coordinators may use half of the reserve for internal writes, because those writes are small or have already been
+ * agreed on.
  */
 export class DiskSpace {
   readonly #options: DiskSpaceOptions
@@ -73,7 +74,7 @@ export class DiskSpace {
     this.take(bytes)
   }
 
-  /** Accounts for appended bytes that were written or discarded. */
+  /** Called when appended bytes have been written or discarded. */
   wrote(bytes: number): void {
     this.#unwrittenBytes -= bytes
   }

@@ -1,5 +1,5 @@
 export interface DirectoryLock {
-  /** Explains why the lock does not work across containers. Undefined if it has no such limitation. */
+  /** Explains why the lock does not work across containers. Undefined if the lock does work across containers. */
   readonly weakness?: string
   release(): Promise<void>
 }
@@ -12,7 +12,7 @@ export interface DirectoryLocks {
   isHeld(path: string): Promise<boolean>
 }
 
-/** For file systems that only one process can see, as in tests. */
+/** A lock implementation for file systems that only one process can access, such as those in tests. */
 export const noDirectoryLocks: DirectoryLocks = {
   acquire: () => Promise.resolve({ release: () => Promise.resolve() }),
   isHeld: () => Promise.resolve(false)

@@ -105,7 +105,7 @@ export class LogDirCheckpoints {
     if (offsets.cleanedOffset !== undefined) await this.#cleanedOffsets.run()
   }
 
-  /** Removes a log from the checkpoints. Entries with offset 0 may be left, because they cannot affect a new log. */
+  /** Removes a log from the checkpoints. Entries with offset 0 may remain, because they cannot affect a new log. */
   async forget(name: string): Promise<void> {
     const { saved } = this.#options
     const { recoveryPoint = 0, logStartOffset = 0, highWatermark = 0, cleanedOffset } = saved.get(name) ?? noOffsets

@@ -33,7 +33,7 @@ export class LogDirMaintenance {
   readonly #context: MaintenanceContext
   readonly cleaner: LogCleaner
   #scrubber: Scrubber | undefined
-  /** The last time that low disk space triggered retention. */
+  /** The last time that retention was triggered by low disk space. */
   #retainedMs = -Infinity
   #notifiedSpace: DiskSpaceState = 'enough'
 
@@ -66,7 +66,7 @@ export class LogDirMaintenance {
     for (const log of this.#dir.logs) this.noteCleanable(log)
   }
 
-  /** Applies retention as soon as disk space runs low. Keeps applying it frequently until space is available. */
+  /** Applies retention as soon as disk space runs low, and then at short intervals until space is available again. */
   async #checkDiskSpace(): Promise<void> {
     const { diskSpace } = this.#dir
     await diskSpace.measure()

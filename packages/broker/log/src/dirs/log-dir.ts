@@ -38,7 +38,7 @@ import type { DirectoryLock } from './locks.ts'
 import { LogDirCheckpoints, type SavedOffsets } from './log-dir-checkpoints.ts'
 import { LogDirMaintenance, type MaintenanceContext } from './log-dir-maintenance.ts'
 
-/** The timeout for querying a disk. It is needed because the disk may hang. */
+/** How long to wait for a disk to respond to a query. The timeout is needed because the disk may hang. */
 const DESCRIBE_MS = 1000
 
 const CLOSE_CONCURRENCY = 16
@@ -46,13 +46,13 @@ const CLOSE_CONCURRENCY = 16
 /** Number of logs that may write journaled data to their own files concurrently. */
 const WRITERS_BEHIND = 2
 /**
- * Journaled data stays in memory for `BEHIND_MS`, or until `BEHIND_BYTES` are pending, so that file writes are large.
- * Both limits are multiplied by `behindFactor`, because each log needs its own write.
+ * Journaled data stays in memory for `BEHIND_MS` or until `BEHIND_BYTES` are pending, so that file writes are large.
+ * Both limits are multiplied by `behindFactor`, because each log needs a separate write.
  */
 const behindFactor = (logs: number): number => Math.min(4, Math.max(1, Math.floor(logs / 32)))
 const BEHIND_MS = 500
 const BEHIND_BYTES = 4 * 1024 * 1024
-/** The delay between erasing records and purging the journal. Purges are batched because each one syncs many logs. */
+/** The delay before deleted records are purged from the journal. Purges are batched because they sync many logs. */
 const PURGE_DELAY_MS = 30_000
 
 /** Shared by all log dirs of a broker. */
@@ -98,7 +98,7 @@ export class LogDir implements LogHost {
   readonly lock: DirectoryLock
   readonly diskSpace: DiskSpace
   readonly cleanEpoch: number | undefined
-  /** The unfinished moves into this log dir from the previous run, keyed by partition directory name. */
+  /** Moves into this log dir that the previous run did not finish. The key is the partition directory name. */
   readonly futures: Map<string, FutureDirectory>
   readonly flusher: FlushScheduler
   readonly journal: Journal
@@ -222,7 +222,7 @@ export class LogDir implements LogHost {
     return this.#logs.get(name)?.identity.topicId ?? this.#unopened.get(name)
   }
 
-  /** Renames and keeps the directory of an earlier topic with this name, in case it was deleted by mistake. */
+  /** Renames the directory of an earlier topic with the same name, in case that topic was deleted by mistake. */
   async setAsideSameName(name: string, identity: LogIdentity): Promise<void> {
     const topicId = this.topicIdOf(name)
     if (topicId === undefined || topicId === identity.topicId) return
@@ -379,7 +379,7 @@ export class LogDir implements LogHost {
     return this.#checkpoints.get(name)?.cleanedOffset
   }
 
-  /** Creates the target directory for a move from another log dir. Resolves with its path. */
+  /** Creates the directory that receives a log from another log dir. Resolves with the directory's path. */
   async createFuture({ name, topicId }: { readonly name: string; readonly topicId: TopicId }): Promise<string> {
     const { fileSystem, random, impatient } = this.#context.services
     const directory = join(this.path, futureDirectory(name, Buffer.from(random.bytes(16)).toString('hex')))
@@ -403,7 +403,7 @@ export class LogDir implements LogHost {
     if (!this.has(name)) await this.#checkpoints.forget(name)
   }
 
-  /** Durably takes over a log that was copied from another dir. Call `adopt` after that dir has released the log. */
+  /** Durably takes over a log that was copied from another dir. Call `adopt` once the old dir has released it. */
   async receive(
     name: string,
     copy: { readonly directory: string; readonly topicId: TopicId; readonly offsets: SavedOffsets }
@@ -433,7 +433,7 @@ export class LogDir implements LogHost {
     this.#logs.delete(name)
   }
 
-  /** Directories are removed one at a time, because there may be thousands. The next startup removes the rest. */
+  /** Removes one directory at a time, because there may be thousands. Leftovers are removed at the next startup. */
   #removeDirectory(path: string): Promise<void> {
     return this.#removing.run(async () => {
       if (!this.#background.isStopped) await this.#context.services.fileSystem.removeDirectory(path)

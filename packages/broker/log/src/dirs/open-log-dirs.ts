@@ -50,7 +50,7 @@ export async function openLogDirs(context: LogDirContext): Promise<OpenedLogDirs
     if (dirs.length === 0 && first !== undefined) throw fatalFailure(first, 'last')
     const metadataDirectory = settings.metadataDirectory ?? settings.directories[0]!
     const history = await DirHistory.load(services.fileSystem, join(metadataDirectory, DIR_HISTORY_FILE))
-    // If the metadata log is lost, so is the history. The other nodes then treat this node as new.
+    // If the metadata log is lost, the log dir history is lost too. The other nodes then treat this node as new.
     const others = dirs.filter(({ path }) => path !== metadataDirectory)
     await history.begin(others.map(({ path }) => ({ path, isEmpty: empty.has(path) })))
     return { dirs, history, gone: goneDirs(history, settings) }
@@ -78,8 +78,8 @@ async function findLogDir(path: string, context: LogDirContext): Promise<FoundLo
 }
 
 /**
- * Locks a log dir, reads its checkpoints and partitions, and replays its journal into the logs. The clean-shutdown
- * marker is valid only once, so it is durably removed before anything is appended.
+ * Locks a log dir, reads its checkpoints, lists its partitions, and replays its journal into the logs. The
+ * clean-shutdown marker is valid for only one startup, so it is durably removed before anything is appended.
  */
 async function lockAndRead(path: string, { settings, services }: LogDirContext): Promise<FoundLogDir> {
   const { fileSystem, logger } = services
@@ -110,7 +110,7 @@ async function lockAndRead(path: string, { settings, services }: LogDirContext):
   }
 }
 
-/** Whether a file with this name is normal even on a disk that the broker has never used. */
+/** Whether a file with this name is expected even on a disk that the broker has never used. */
 function isHousekeepingFile(name: string): boolean {
   return name.startsWith(LOCK_FILE) || name === 'lost+found' || name === BROKERS_DIRECTORY
 }
@@ -146,7 +146,7 @@ async function listFutures(fileSystem: FileSystem, dir: string): Promise<Map<str
   return futures
 }
 
-/** Returns the log dirs that may have held required logs but are now empty or no longer listed in `log.dirs`. */
+/** Returns the log dirs that are now empty or missing from `log.dirs` but may have held logs that are needed. */
 function goneDirs(history: DirHistory, { directories, logger }: LogSettings): LogDirOfflineError[] {
   const lost = history
     .dirsWith('lost')

@@ -24,7 +24,10 @@ export class Placement {
     this.#wanted.delete(name)
   }
 
-  /** Picks the requested dir or the least used one. Cordoned dirs are used as a last resort in manual assignments. */
+  /**
+   * Picks the requested dir, or else the least used one. A cordoned dir is used only as a last resort for a manually
+   * assigned replica.
+   */
   choose(dirs: readonly LogDir[], name: string): LogDir | undefined {
     const wanted = this.#wanted.get(name)
     this.#wanted.delete(name)

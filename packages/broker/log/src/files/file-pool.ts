@@ -71,7 +71,7 @@ export class FilePool {
     await Promise.all(inDirectory.map((path) => this.forget(path)))
   }
 
-  /** Closes all files. If a file is in use, its last user closes it. */
+  /** Closes all files. A file that is in use is closed when its last user releases it. */
   async close(): Promise<void> {
     this.#closed = true
     this.#sweep?.cancel()

@@ -26,7 +26,7 @@ export interface LogDirFilesOptions {
 export interface LogDirFiles {
   readonly fileSystem: FileSystem
   readonly watch: LogDirWatch
-  /** Retries an operation until a deadline if it fails for lack of disk space, memory or file descriptors. */
+  /** If an operation fails for lack of disk space, memory or file descriptors, retries it until a deadline. */
   readonly retry: ShortageRetry
   readonly dirOf: (path: string) => string | undefined
   /**
@@ -67,10 +67,10 @@ export function logDirFinder(dirs: readonly string[]): LogDirFiles['dirOf'] {
   return (path) => prefixes.find(({ dir, prefix }) => path === dir || path.startsWith(prefix))?.dir
 }
 
-/** The operations that make records durable. Their reserved slots let them bypass thousands of other operations. */
+/** The operations that make records durable. They get reserved slots so that other operations cannot delay them. */
 const RECORD_WRITES: ReadonlySet<FileOperation['kind']> = new Set(['write', 'sync', 'truncate'])
 
-/** This many concurrent operations are reserved for `RECORD_WRITES`, no matter how many others are waiting. */
+/** The number of slots that are reserved for `RECORD_WRITES`, no matter how many other operations are waiting. */
 const RESERVED_FOR_RECORDS = 2
 
 /**

@@ -2,10 +2,10 @@ import { asError, type FileHandle, type FileSystem, transientErrorCode } from '@
 import { errorCode, DirectoryLockedError, LogDirOfflineError } from '../errors.ts'
 import { type FileOperation, type OperationWrapper, wrapFile, wrapFileSystem } from './wrap-files.ts'
 
-/** These errors affect only one path. If someone deletes a log's directory, the log fails but its log dir does not. */
+/** These errors affect only one path. For example, deleting a log's directory does not take its log dir offline. */
 const NAME_CODES: ReadonlySet<string> = new Set(['ENOENT', 'ENOTDIR', 'EISDIR', 'EEXIST', 'ENOTEMPTY', 'ENAMETOOLONG'])
 
-/** Read-only operations. An unreadable sector does not mean that the entire disk has failed. */
+/** These read-only operations never fail a log dir, because one bad sector does not mean that the disk has failed. */
 const HARMLESS_KINDS: ReadonlySet<FileOperation['kind']> = new Set(['read', 'look', 'close'])
 
 export function isDiskFailure(error: unknown): boolean {
@@ -109,7 +109,7 @@ export class LogDirWatch {
 const NO_PERMISSION =
   "the broker's user has no write permission: make it the owner of the directory (chown), or start the broker as the owner"
 
-/** Advice for operators on errors that are not hardware failures. */
+/** Advice for operators about errors that are not hardware failures. */
 const HINTS: ReadonlyMap<string | undefined, string> = new Map([
   ['EACCES', NO_PERMISSION],
   ['EPERM', NO_PERMISSION],

@@ -2,7 +2,7 @@ import { dirname } from 'node:path'
 import { invariant, type FileHandle, type FileSystem, type OpenMode, type Random } from '@gregor/base'
 import { type FileOperation, syncAfterWrites } from './wrap-files.ts'
 
-/** The unit in which a disk keeps or loses unsynced data. */
+/** The size of a sector. After a power failure, each unsynced sector is either kept or lost as a whole. */
 const SECTOR_BYTES = 512
 
 export interface MemoryFileSystemOptions {
@@ -27,13 +27,13 @@ export interface CrashOptions {
 export interface MemoryFileSystem extends FileSystem {
   /** Number of operations started so far. */
   readonly operations: number
-  /** Simulates a power failure, after which this instance hangs. Returns the file system after the reboot. */
+  /** Simulates a power failure and returns the rebooted file system. Later calls on this instance hang. */
   crash(options?: CrashOptions): MemoryFileSystem
   /** Simulates a killed process. Like `crash`, but the page cache survives. */
   kill(): MemoryFileSystem
   intercept(before: MemoryFileSystemOptions['before']): void
   readonly openFiles: number
-  /** Supplies the value that `freeBytes` reports, which defaults to Infinity. It does not limit writes. */
+  /** Supplies the value that `freeBytes` reports. The default is Infinity. The value does not limit writes. */
   room: () => number
 }
 
@@ -45,8 +45,8 @@ interface File {
   /** The buffer that backs `synced`, with spare capacity. */
   syncedCapacity: Buffer
   /**
-   * The ranges written since the last sync, which the next sync makes durable. After a failed sync, the page cache
-   * treats all bytes as clean (Rebello et al., Can Applications Recover from fsync Failures?, ATC 2020).
+   * The ranges that were written since the last sync. The next sync makes them durable. After a failed sync, the page
+   * cache treats all bytes as clean (Rebello et al., Can Applications Recover from fsync Failures?, ATC 2020).
    */
   dirty: Range[]
   /** The file's smallest size since the last successful sync. Data that was truncated does not reappear. */
@@ -210,7 +210,7 @@ class SimulatedDisk implements MemoryFileSystem {
     this.#syncNames(path)
   }
 
-  /** Every operation yields to the microtask queue. No operation completes once the process is dead. */
+  /** Every operation yields to the microtask queue. No operation completes after the simulated process has crashed. */
   async #begin(kind: FileOperation['kind'], path: string): Promise<void> {
     this.operations++
     if (this.#dead) await never()

@@ -27,8 +27,8 @@ interface Queue {
 }
 
 /**
- * Serves reads of a log's directory from prefetched data while the log is being opened. It takes about twenty small
- * reads to open a log, and they cost ten times as much if they are issued individually. No other process can change the
+ * Serves reads of a log's directory from prefetched data while the log is being opened. Opening a log takes about
+ * twenty small reads, which cost ten times as much if they are issued individually. No other process can change the
  * directory, because the log dir is locked. If this process changes a file, that file is read from disk again.
  */
 export class SurveyedFiles {
@@ -64,7 +64,7 @@ export class SurveyedFiles {
     }
   }
 
-  /** Runs a task that reads most of a directory. `logs` is the number of logs in the parent log dir. */
+  /** Runs a task that reads most files in a directory. `logs` is the number of logs in the parent log dir. */
   async during<Value>(
     directory: string,
     { logs }: { readonly logs: number },

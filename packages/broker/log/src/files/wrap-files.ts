@@ -45,13 +45,13 @@ export function wrapFile(file: FileHandle, path: string, wrapper: OperationWrapp
     sync: () => wrapper({ kind: 'sync', path }, () => file.sync()),
     truncate: (size) => wrapper({ kind: 'truncate', path }, () => file.truncate(size)),
     size: () => wrapper({ kind: 'look', path }, () => file.size()),
-    // Neither call waits for the disk or reports its errors.
+    // Neither call waits for the disk or reports disk errors.
     ...sendingThrough(() => file),
     close: () => wrapper({ kind: 'close', path }, () => file.close())
   }
 }
 
-/** Forwards the optional methods for sending without a copy. */
+/** Forwards the optional zero-copy send methods. */
 export function sendingThrough(
   inner: () => FileHandle | Promise<FileHandle>
 ): Pick<FileHandle, 'isSendable' | 'sendTo'> {
@@ -61,7 +61,7 @@ export function sendingThrough(
   }
 }
 
-/** Adds a sync to each write, for systems on which O_DSYNC is missing or not durable. */
+/** Adds a sync to each write. Used on systems where O_DSYNC is missing or does not guarantee durability. */
 export function syncAfterWrites(file: FileHandle): FileHandle {
   return {
     ...file,

@@ -23,10 +23,10 @@ export interface FlushOptions {
 
 /**
  * Writes everything that was appended before the call, oldest segment first. The data is synced if acknowledgements
- * require it or `sync` is set. Needs exclusive access to the log's files.
+ * require it or if `sync` is set. Needs exclusive access to the log's files.
  *
- * A closed segment's batches are durable before anything is written to the next segment, so a crash always leaves a
- * prefix of the log.
+ * A closed segment's batches are made durable before anything is written to the next segment, so a crash always leaves
+ * a prefix of the log.
  */
 export async function flushLog(state: LogState, services: LogServices, options: FlushOptions): Promise<void> {
   const goal = state.logEndOffset
@@ -61,7 +61,7 @@ export async function flushBeforeClose(state: LogState, services: LogServices, o
   await saveEpochs(state, services)
 }
 
-/** Writes journaled data to the log's own file. The caller must have exclusive access to the log's files. */
+/** Writes the journaled data to the log's own file. The caller must have exclusive access to the log's files. */
 export async function writeBehind(state: LogState, services: LogServices): Promise<void> {
   const segment = activeSegment(state)
   if (segment.writtenBytes < segment.durableBytes)
@@ -127,9 +127,9 @@ function isUnread(state: LogState, services: LogServices): boolean {
 }
 
 /**
- * Makes the batches, indexes, producer snapshots and leader epochs of closed segments complete and durable. Only the
- * batches need to be written in order. The other files are written concurrently, so that a follower with a backlog of
- * small segments is faster than its leader and catches up.
+ * Completes the batches, indexes, producer snapshots and leader epochs of closed segments, and makes them durable. Only
+ * the batches need to be written in order. The other files are written concurrently, so that a follower with a backlog
+ * of small segments can outpace its leader and catch up.
  */
 async function completeSegments(
   state: LogState,
@@ -140,7 +140,8 @@ async function completeSegments(
     await writeSegment(state, services, segment, { to: segment.sizeBytes, sync: true })
     indexMaxTimestamp(segment)
   }
-  // Recovery trusts the transaction indexes up to a snapshot, so all indexes must be durable before any snapshot is.
+  // Recovery trusts the transaction indexes up to the latest snapshot, so all indexes must be durable before a snapshot
+  // is written.
   await allEnded(group.map(({ segment }) => persistIndexes(segment, services, { sync: true })))
   await allEnded([...group.map((closing) => writeSnapshot(state, services, closing)), saveEpochs(state, services)])
   await services.fileSystem.syncDirectory(state.directory)

@@ -8,12 +8,12 @@ export interface Flushable {
   flushToJournal?(done: (isDurable: boolean) => void): void
 }
 
-/** A log's entry in a flush scheduler. Each log keeps its ticket, because a lookup on every append would be costly. */
+/** A log's entry in a flush scheduler. The log keeps its entry to avoid a costly lookup on every append. */
 export class FlushTicket {
   readonly scheduler: FlushScheduler
   readonly log: Flushable
   state: 'idle' | 'waiting' | 'waiting-for-files' | 'running' = 'idle'
-  /** True if the log received appends during its current flush. */
+  /** True if the log was appended to during its current flush. */
   isDueAgain = false
 
   constructor(scheduler: FlushScheduler, log: Flushable) {
@@ -27,8 +27,8 @@ export interface FlushSchedulerOptions {
   /** Maximum number of logs that are written and synced concurrently. */
   readonly concurrencyMax: number
   /**
-   * How long a flush waits for other logs to join. The default is one event-loop iteration. Both functions receive the
-   * number of logs that are waiting or being flushed.
+   * How long a flush waits so that other logs can be flushed with it. The default is one event-loop iteration. Both
+   * functions receive the number of logs that are waiting or being flushed.
    */
   readonly delay?: { readonly ms: (logs: number) => number; readonly isUrgent: (logs: number) => boolean }
   /** The journal is used when at least this many logs are waiting or being flushed. */
@@ -36,14 +36,15 @@ export interface FlushSchedulerOptions {
 }
 
 /**
- * Group commit for one log dir. Appends are flushed together if they arrive while their log is waiting for a flush or
- * being flushed. If only a few logs need a flush, each log is written and synced separately. If many logs need one,
- * their data goes into the journal with a single sync. Groups therefore get larger as the load increases.
+ * Implements group commit for one log dir. Appends are flushed together if they arrive while their log is waiting for a
+ * flush or is being flushed. If only a few logs need a flush, each log is written and synced separately. If many logs
+ * need one, their data goes into the journal with a single sync. As a result, the groups get larger as the load
+ * increases.
  */
 export class FlushScheduler {
   readonly #options: FlushSchedulerOptions
   #waiting: FlushTicket[] = []
-  /** Logs that are waiting for a flush to their own files. */
+  /** The logs that are waiting to be flushed to their own files. */
   readonly #waitingForFiles = new Set<FlushTicket>()
   /** Number of logs that are waiting or being flushed. */
   #active = 0
@@ -63,7 +64,8 @@ export class FlushScheduler {
     if (ticket.state === 'running') return void (ticket.isDueAgain = true)
     if (ticket.state === 'idle') this.#active++
     if (ticket.state !== 'waiting') this.#waiting.push(ticket)
-    // A log that is queued for a flush to its own files keeps its place. It may also try the journal again.
+    // If the log is already queued for a flush to its own files, it keeps its position in that queue. It may also try
+    // the journal again.
     ticket.state = 'waiting'
     const { scheduler, delay } = this.#options
     if (this.#deferred) return
@@ -73,7 +75,7 @@ export class FlushScheduler {
     } else if (this.#delay === undefined) this.#wait(0, delay.ms)
   }
 
-  /** Extends the wait if additional logs have increased the delay. */
+  /** Extends the wait if more logs have joined the flush and the delay has grown as a result. */
   #wait(waitedMs: number, delayMs: (logs: number) => number): void {
     const totalMs = delayMs(this.#active)
     if (totalMs <= waitedMs) return this.#assign()

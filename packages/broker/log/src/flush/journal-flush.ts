@@ -7,14 +7,14 @@ import type { Segment } from '../segment/segment.ts'
 import { advance } from './flush-log.ts'
 import { isMarkDue } from './recovery-mark.ts'
 
-/** A log's flush may go through the journal only if it is at most this size. */
+/** The maximum size of a flush that may go through the journal. */
 const JOURNAL_BYTES_MAX = 128 * 1024
 
 /**
- * Whether the next flush may go through the journal. The segment file must exist durably, because recovery replays the
- * journal into the last segment that it finds. The file must also have no earlier unsynced data. A flush that sets a
- * recovery mark bypasses the journal, because the mark requires the log's own files to be durable. A large flush
- * bypasses it too, because writing the data twice would cost more than a sync.
+ * Whether the next flush may go through the journal. The segment file's creation must be durable, because recovery
+ * replays the journal into the last segment that it finds. The file must not contain any earlier unsynced data. A flush
+ * that sets a recovery mark bypasses the journal, because the mark requires the log's own files to be durable. A large
+ * flush also bypasses the journal, because writing the data twice would cost more than a sync.
  */
 export function isJournalable(state: LogState, services: LogServices): boolean {
   const segment = activeSegment(state)
@@ -80,7 +80,7 @@ export class JournalFlush implements JournalWriter {
   written(error: Error | undefined): void {
     const { state, files, onFlushed } = this.#log
     if (error !== undefined) {
-      // After a resource shortage, do not retry here. The flush to the log's own files will retry.
+      // Do not retry here after a resource shortage. The flush to the log's own files takes care of the retry.
       if (transientErrorCode(error) === undefined) files.fail(error)
       return this.#end(false)
     }

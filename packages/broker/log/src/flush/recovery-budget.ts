@@ -18,7 +18,7 @@ export class RecoveryBudget {
     this.#bytesMax = bytesMax
   }
 
-  /** The bytes that crash recovery would have to check now. Logs with a pending recovery mark are excluded. */
+  /** The number of bytes that crash recovery would have to check now, excluding logs with a pending recovery mark. */
   get totalBytes(): number {
     return this.#total
   }

@@ -8,8 +8,8 @@ import { persistIndexes, saveEpochs, writeSnapshot } from './save-log.ts'
 
 /**
  * A position in the active segment. All batches, index entries and epochs below the mark are durable, so crash recovery
- * does not check them. The mark is stored as a producer snapshot at that offset. A log gets a mark at regular
- * intervals, so that recovery time does not grow with segment.bytes.
+ * does not check them. The mark is stored as a producer snapshot at that offset. Marks are set at regular intervals, so
+ * that recovery time does not grow with segment.bytes.
  */
 export interface RecoveryMark {
   readonly endOffset: Offset
@@ -32,7 +32,7 @@ export function dueMark(state: LogState, services: LogServices): RecoveryMark | 
   return { endOffset: segment.nextOffset, sizeBytes: segment.sizeBytes, snapshot }
 }
 
-/** Sets a mark and removes the previous one. The batches below the mark must be durable. */
+/** Creates a recovery mark and removes the previous one. The batches below the mark must be durable. */
 export async function placeMark(state: LogState, services: LogServices, mark: RecoveryMark): Promise<void> {
   const segment = state.segments.find(
     (other) => other.baseOffset < mark.endOffset && other.nextOffset >= mark.endOffset

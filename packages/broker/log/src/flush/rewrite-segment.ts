@@ -19,8 +19,8 @@ export async function syncSegment(file: FileHandle, segment: Segment): Promise<v
 
 /**
  * Rewrites everything that was written to a segment file since the last successful sync. After a failed sync, Linux
- * marks the cached pages as clean: it may drop them, and a second sync succeeds without writing them (Rebello et al.,
- * Can Applications Recover from fsync Failures?, ATC 2020).
+ * marks the cached pages as clean. It may then drop them, and a second sync succeeds without writing them (Rebello et
+ * al., Can Applications Recover from fsync Failures?, ATC 2020).
  */
 export async function rewriteSegment(services: LogServices, segment: Segment, tail: TailCache): Promise<void> {
   const { unsyncedFrom: from, writtenBytes: end, path } = segment

@@ -19,9 +19,9 @@ export async function identifyDirectory(
 }
 
 /**
- * Appends new index entries to the index files. With `sync`, the directory entry of the transaction index is made
- * durable too. This is needed because a producer snapshot may follow, and recovery only looks for transactions that
- * were aborted after the snapshot.
+ * Appends new index entries to the index files. If `sync` is set, the directory entry of the transaction index is also
+ * made durable. This is needed because a producer snapshot may be written next, and recovery only looks for
+ * transactions that were aborted after the snapshot.
  */
 export async function persistIndexes(
   segment: Segment,
@@ -49,8 +49,8 @@ export async function persistIndexes(
 
 /**
  * Atomically replaces each index file of a segment with its in-memory contents. Crash recovery trusts these files below
- * a recovery mark or the recovery point. The transaction index is written first, because its absence would go
- * undetected.
+ * a recovery mark or the recovery point. The transaction index is written first, because recovery would not notice if
+ * it were missing.
  */
 export async function replaceIndexes(segment: Segment, services: LogServices): Promise<void> {
   await replaceTransactionIndex(segment, services)

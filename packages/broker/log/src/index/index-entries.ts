@@ -4,7 +4,7 @@ const FIRST_CAPACITY = 8
 /** A buffer shared by all empty indexes. Each idle log has six empty indexes. */
 const NOTHING = Buffer.alloc(0)
 
-/** Holds fixed-size index entries, sorted by their first field. They share one buffer, which doubles when full. */
+/** Holds fixed-size index entries, sorted by their first field. The buffer doubles in size when it is full. */
 export class IndexEntries {
   readonly entryBytes: number
   #bytes: Buffer
@@ -46,7 +46,10 @@ export class IndexEntries {
     this.#count = Math.min(this.#count, count)
   }
 
-  /** Counts the entries before the first one that satisfies `isBeyond`. All later entries must satisfy it too. */
+  /**
+   * Returns the number of entries before the first entry that satisfies `isBeyond`. The predicate must also be true for
+   * all later entries.
+   */
   countUntil(isBeyond: (buffer: Buffer, at: number) => boolean): number {
     let low = 0
     let high = this.#count

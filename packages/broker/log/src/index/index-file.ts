@@ -20,9 +20,9 @@ export class IndexFile {
   readonly #kind: IndexKind
   /** Number of entries in the file. */
   #persisted = 0
-  /** Newer entries, not in the file yet. */
+  /** The newer entries that are not in the file yet. */
   #pending: IndexEntries
-  /** All entries of the file, while they are in memory. */
+  /** All entries of the file, or undefined if they are not loaded. */
   #loaded: IndexEntries | undefined
   #loading: Promise<void> | undefined
   /** True if the file is invalid. `loaded` then holds the rebuilt entries, which must stay in memory. */
@@ -99,7 +99,7 @@ export class IndexFile {
     }
   }
 
-  /** Replaces an invalid file's entries with those of `rebuilt`, up to the first entry that `isPending` matches. */
+  /** Replaces the entries of an invalid file with those of `rebuilt`. Stops at the first pending entry. */
   replaceLoaded(rebuilt: IndexFile, isPending: (buffer: Buffer, at: number) => boolean): void {
     const entries = new IndexEntries(this.entryBytes)
     entries.append(rebuilt.pending)

@@ -50,7 +50,7 @@ function floorEntry(
   return readOffsetEntry(entry.buffer, entry.at, baseOffset)
 }
 
-/** Returns the last entry in memory that exceeds neither limit. */
+/** Returns the last in-memory entry that is within both the offset limit and the position limit. */
 export function lastEntryWithin(index: IndexFile, limit: OffsetEntry, baseOffset: Offset): OffsetEntry | undefined {
   return (
     floorEntry(index.pending, limit.lastOffset, baseOffset, limit.position) ??

@@ -5,12 +5,13 @@ import { emptiedSegment, indexBatch, scanSegment } from '../segment/scan-segment
 import { indexMaxTimestamp, type Segment } from '../segment/segment.ts'
 import { readTimeEntry } from './time-index.ts'
 
-/** Log bytes between two index entries. This is Kafka's default for index.interval.bytes. */
+/** The number of log bytes between two index entries. This is Kafka's default for index.interval.bytes. */
 const INTERVAL_BYTES = 4096
 
 /**
  * Rebuilds a segment's invalid indexes in memory by reading its batches. Pending entries are correct, so they are kept.
- * Resolves with a segment object built from the batches. Rejects with a CorruptLogError if the batches are damaged.
+ * Resolves with a new segment object that is built from the batches. Rejects with a CorruptLogError if the batches are
+ * damaged.
  */
 export async function rebuildIndexes(services: LogServices, segment: Segment): Promise<Segment> {
   services.logger.warn({ segment: segment.path }, 'an index does not match its segment; rebuilding it in memory')

@@ -5,9 +5,10 @@ import { IndexEntries } from './index-entries.ts'
 import type { IndexFile } from './index-file.ts'
 
 /**
- * Kafka's transaction index has one entry for each transaction aborted by a marker in the segment: int16 version, int64
- * producer id, first offset of the transaction, offset of the marker, and the last stable offset after the marker.
- * Marker offsets are strictly increasing. A segment without aborted transactions has no index file.
+ * Kafka's transaction index has one entry for each transaction whose abort marker is in the segment. An entry holds an
+ * int16 version, an int64 producer id, the first offset of the transaction, the offset of the marker, and the last
+ * stable offset after the marker. Marker offsets are strictly increasing. A segment without aborted transactions has no
+ * index file.
  */
 export const TRANSACTION_INDEX_ENTRY_BYTES = 34
 const VERSION = 0

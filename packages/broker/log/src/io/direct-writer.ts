@@ -5,12 +5,12 @@ import { allocateHugePage, HUGE_PAGE_BYTES } from './huge-pages.ts'
 
 /** The alignment of positions, lengths and memory that direct I/O needs on common disks. */
 const BLOCK_BYTES = 4096
-/** Below this size, the two extra writes for the unaligned ends cost more than direct I/O saves. */
+/** For smaller writes, the two extra writes for the unaligned ends cost more than direct I/O saves. */
 const DIRECT_BYTES_MIN = 192 * 1024
 const STAGE_BYTES = HUGE_PAGE_BYTES / 2
-/** Each file needs a second descriptor. This limit keeps the extra descriptors within the broker's reserve. */
+/** Direct I/O needs a second descriptor per file. This limit keeps those descriptors within the broker's reserve. */
 const FILES_MAX = 16
-/** ext4 and XFS keep direct and buffered access to one file coherent. The values are from statfs(2). */
+/** On ext4 and XFS, direct I/O and buffered I/O to the same file are coherent. The values are from statfs(2). */
 const FILE_SYSTEM_TYPES: ReadonlySet<number> = new Set([0xef53, 0x58465342])
 
 type Write = (chunks: readonly Uint8Array[], position: number) => Promise<void>
@@ -30,7 +30,7 @@ const [open, write, close] = [promisify(fs.open), promisify(fs.write), promisify
 
 let openFiles = 0
 
-/** Aligned buffers for direct writes. They use huge pages, because scattered pages can halve a virtual disk's speed. */
+/** Aligned buffers for direct writes. They use huge pages, since small pages can halve a virtual disk's speed. */
 export class Stages {
   readonly #allocate: () => Uint8Array | undefined
   readonly #unused: Uint8Array[] = []
@@ -54,9 +54,9 @@ export class Stages {
 const sharedStages = new Stages()
 
 /**
- * Writes to a file with O_DIRECT. This takes a third of the CPU time of a buffered write, and leaves the page cache
- * free for data that is being read. Falls back to buffered writes wherever direct I/O is unavailable. Like any other
- * write, a direct write is not durable until the file is synced (ADR 0024).
+ * Writes to a file with O_DIRECT. This takes a third of the CPU time of a buffered write, and it leaves the page cache
+ * free for data that is being read. Falls back to buffered writes if direct I/O is unavailable. Like any other write, a
+ * direct write is not durable until the file is synced (ADR 0024).
  */
 export class DirectWriter {
   readonly #path: string

@@ -9,10 +9,10 @@ interface BlockCounts {
   readonly bavail: number
 }
 
-/** If the transfer size is at most one page, the block counts use the transfer size as their unit. */
+/** If the transfer size is at most one page, the block counts are in units of the transfer size. */
 const PAGE_BYTES = 4096
 
-/** Caches the units that `stat` has reported, by path. */
+/** Caches the block size that `stat` reported for each path. */
 const knownUnits = new Map<string, Promise<number | undefined>>()
 
 export async function diskSpace(

@@ -8,7 +8,7 @@ export type FileLock =
   | { readonly type: 'taken'; release(): Promise<void> }
   /** Another process, possibly in another container, holds the lock. */
   | { readonly type: 'held' }
-  /** The file system has no locks (as on some network mounts), or it supports neither symbolic nor hard links. */
+  /** The file system does not support locks (as on some network mounts), or it does not support any kind of link. */
   | { readonly type: 'unsupported'; readonly reason: string }
 
 const NO_LOCKS = /No locks available|not supported|not implemented/i
@@ -56,12 +56,12 @@ export async function lockFile(path: string): Promise<FileLock> {
 }
 
 interface Attempt {
-  /** Where the database is created. */
+  /** The directory in which the database is created. */
   readonly parent: string
   readonly link: (target: string, path: string) => Promise<void>
 }
 
-/** Tries a memory-backed directory first, because syncs cost nothing there. Symlinks need privileges on Windows. */
+/** Tries a memory-backed directory first, because syncs are free there. Symlinks require privileges on Windows. */
 function attemptsFor(path: string): Attempt[] {
   const byHardLink = { parent: dirname(path), link: fs.link }
   if (process.platform === 'win32') return [byHardLink]
@@ -102,7 +102,7 @@ async function lockBy(
   }
 }
 
-/** Windows and NFS cannot remove an open database. Its directory then stays until the lock is released. */
+/** An open database cannot be removed on Windows or NFS. Its directory then stays until the lock is released. */
 function tryRemove(directory: string): Promise<void> {
   return fs.rm(directory, { recursive: true, force: true }).catch(() => {})
 }

@@ -2,14 +2,17 @@ import { statfs } from 'node:fs/promises'
 import type { SocketDescriptor } from '@gregor/base'
 import { type Libc, withLibc } from './libc.ts'
 
-/** From statfs(2). Other file systems may block a read of cached pages, for example XFS during a write. */
+/**
+ * The value is from statfs(2). On other file systems, even a read of cached pages may block. For example, XFS blocks
+ * reads during a write.
+ */
 const EXT4 = 0xef53
 /** From fcntl(2), open(2) and mmap(2). */
 const [F_SETFL, O_NOATIME, PROT_READ, MAP_SHARED] = [4, 0o1_000_000, 1, 1]
 
 /** Sends a file's cached pages with sendfile(2). The call runs on the event loop, so it must never wait for the disk. */
 export class FileSender {
-  /** Undefined once the file has been closed, because the number may then refer to another file. */
+  /** Undefined once the file has been closed, because the descriptor may have been reused for another file. */
   #descriptor: number | undefined
   #isSupported: Promise<boolean> | undefined
 
@@ -37,7 +40,7 @@ export class FileSender {
 
   async #prepare(): Promise<boolean> {
     const found = await statfs(`/proc/self/fd/${this.#descriptor}`).catch(() => undefined)
-    // An update of the access time could wait for the file system's journal.
+    // Updating the file's access time could block on the file system's journal.
     return (
       found?.type === EXT4 && this.#withFile(({ functions }, file) => functions.fcntl(file, F_SETFL, O_NOATIME)) === 0
     )

@@ -48,13 +48,13 @@ export function withLibc<Value>(work: (libc: Libc) => Value): Value | undefined 
 
 function load(): Libc | null {
   if (process.platform !== 'linux' || !['x64', 'arm64'].includes(process.arch)) return null
-  // Node warns that the module is experimental. That line is not JSON, and an operator could not act on it.
+  // Node warns that the module is experimental. The warning is not JSON, and an operator cannot do anything about it.
   // oxlint-disable-next-line typescript/unbound-method -- it is only stored and put back
   const { emitWarning } = process
   process.emitWarning = () => {}
   try {
     const ffi = process.getBuiltinModule('node:ffi') as Ffi | undefined
-    // The functions only stay valid while the library object is referenced.
+    // The functions remain valid only as long as the library object is referenced.
     return ffi === undefined ? null : Object.assign(ffi.dlopen(null, SIGNATURES), { ffi })
   } finally {
     process.emitWarning = emitWarning

@@ -6,10 +6,10 @@ import { LOCK_FILE, LOCK_HOLDER_FILE, SYSTEM_LOCK_FILE } from '../layout.ts'
 import { lockFile } from './file-lock.ts'
 import { lockedBy, takePidLock } from './pid-lock.ts'
 
-/** The directories that this process has locked, by device and inode. The OS lets one process lock a file twice. */
+/** The directories that this process has locked, by device and inode. The OS would let it lock them again. */
 const held = new Set<string>()
 
-/** Takes an OS lock on each directory, as well as the pid lock that earlier versions use. */
+/** Takes an OS lock on each directory. Also takes the pid lock that earlier versions use. */
 export const nodeDirectoryLocks: DirectoryLocks = {
   async acquire(directory) {
     const { dev, ino } = await fs.stat(directory)

@@ -26,7 +26,7 @@ const CREATE_FLAGS = fs.constants.O_RDWR | fs.constants.O_CREAT
 
 const openFlags = { read: 'r', write: 'r+', create: CREATE_FLAGS, durable: CREATE_FLAGS | fs.constants.O_DSYNC }
 
-/** Uses raw file descriptors and callbacks. An operation costs half as much as with Node's FileHandle objects. */
+/** Uses raw file descriptors and callbacks, which halves the cost of an operation compared with Node's FileHandle. */
 export const nodeFileSystem: FileSystem = {
   async open(path, mode) {
     if (mode === 'durable' && !hasDurableFlag()) return syncAfterWrites(await nodeFileSystem.open(path, 'create'))
@@ -86,7 +86,7 @@ export const nodeFileSystem: FileSystem = {
   syncDirectory
 }
 
-/** Running and pending directory syncs. */
+/** The directory syncs that are running or pending. */
 const directorySyncs = new Map<string, { readonly sync: Coalesced; users: number }>()
 
 /** Syncs a directory. Concurrent callers share a sync, so that thousands of new logs need only a few syncs. */
@@ -117,7 +117,7 @@ function opened(path: string, flags: string | number): Promise<number> {
   return settled((done) => fs.open(path, flags, 0o644, done))
 }
 
-/** Whether the file has another hard link. Returns true when in doubt, since links are recounted before a write. */
+/** Whether the file has another hard link. When in doubt, returns true, since the check is repeated before a write. */
 function isShared(descriptor: number): Promise<boolean> {
   return new Promise((resolve) => {
     fs.fstat(descriptor, (error, found) => resolve(error !== null || found.nlink > 1))

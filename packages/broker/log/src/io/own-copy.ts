@@ -38,7 +38,7 @@ export function copyOnWrite(shared: FileHandle, path: string, open: () => Promis
   let current = shared
   let copying: Promise<FileHandle> | undefined
   const copy = async (): Promise<FileHandle> => {
-    // Another handle may already have made the copy, or the other link may be gone.
+    // Another handle may already have made the copy, or the other hard link may have been removed.
     if ((await fs.stat(path)).nlink > 1) await makeOwnCopy(path)
     return (current = await open())
   }

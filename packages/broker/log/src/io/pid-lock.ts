@@ -4,7 +4,7 @@ import { isLinkRefused } from './file-lock.ts'
 
 const ATTEMPTS = 5
 
-/** Creates a pid file to lock out earlier versions in the same PID namespace. Takes the lock if its owner is dead. */
+/** Creates a pid file to lock out older versions in the same PID namespace. Replaces the file of a dead process. */
 export async function takePidLock(directory: string, path: string): Promise<void> {
   const own = `${path}.${process.pid}`
   await fs.writeFile(own, await describeProcess(process.pid))
@@ -36,7 +36,7 @@ async function linkNew(own: string, path: string): Promise<boolean> {
   }
 }
 
-/** Removes a dead process's lock file. If another process has just taken the lock, its file is restored. */
+/** Removes the lock file of a dead process. Restores the file if another process has just taken the lock. */
 async function removeStale(path: string, holder: string): Promise<void> {
   const aside = `${path}.stale.${process.pid}`
   try {

@@ -1,7 +1,7 @@
 import type { FileHandle } from '@gregor/base'
 import { BLOCK_HEADER_BYTES, BLOCK_MAGIC, blockSizes, type ReadBlock, readBlock } from './journal-block.ts'
 
-/** The number of bytes per read, unless a block is larger. */
+/** The number of bytes to read at a time. A larger block is read in full. */
 const PIECE_BYTES = 4 * 1024 * 1024
 
 /** Reads the blocks of a journal file. Memory use stays low even if the file is large. */
@@ -26,7 +26,7 @@ export class JournalReader {
     return this.#read(position, ({ tableEnd }) => tableEnd)
   }
 
-  /** Whether the file has a valid block table after `from` whose sequence number is at least `sequence`. */
+  /** Whether there is a valid block table after position `from` with a sequence number of at least `sequence`. */
   async hasBlockAfter(from: number, sequence: number): Promise<boolean> {
     // A block may span two chunks of the file.
     const buffer = Buffer.allocUnsafeSlow(PIECE_BYTES + BLOCK_MAGIC.length - 1)

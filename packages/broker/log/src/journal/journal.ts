@@ -4,13 +4,14 @@ import { forEachBounded } from '../concurrency.ts'
 import { JOURNAL_SPARE_FILE, JOURNAL_SUFFIX, offsetFileName } from '../layout.ts'
 import { encodeBlock, type JournalEntry } from './journal-block.ts'
 
-/** Largest payload of a block, unless a single entry is larger. */
+/** The maximum payload size of a block. Only a single large entry may exceed it. */
 const BLOCK_BYTES_MAX = 32 * 1024 * 1024
 /** How many logs are synced concurrently when a journal file is being released. */
 const CHECKPOINT_CONCURRENCY = 2
 /**
- * A new file is preallocated with zeros in steps. A step is this size or a fraction of the maximum file size, whichever
- * is smaller. A sync after an overwrite costs less than half as much as a sync that must also persist a new file size.
+ * A new file is preallocated with zeros in steps. Each step is this size or a fraction of the maximum file size,
+ * whichever is smaller. Syncing an overwrite costs less than half as much as a sync that must also persist a new file
+ * size.
  */
 const GROWTH_BYTES_MAX = 1024 * 1024
 const GROWTHS_PER_FILE = 64
@@ -25,7 +26,7 @@ export interface JournalOptions {
   readonly repeat: (work: () => Promise<void>) => Promise<void>
   /** Makes a log's journaled data durable in the log's own files. Resolves with whether it succeeded. */
   readonly settle: (name: string) => Promise<boolean>
-  /** Called when a block of `bytes` is durable. The file grew by `grownBytes`. */
+  /** Called when a block of size `bytes` is durable. `grownBytes` is the amount by which the file grew. */
   readonly onCommit: (bytes: number, grownBytes: number) => void
 }
 
@@ -58,21 +59,24 @@ interface JournalFile {
  * (see replay.ts).
  *
  * Invariants: each block is durable before the next is written, so a crash can only tear the last block. An entry stays
- * valid until it is voided or the log rolls a new segment. The last block is followed by zeros, or by old blocks with
- * lower sequences.
+ * valid until a later entry invalidates it or the log rolls a new segment. The last block is followed by zeros, or by
+ * old blocks with lower sequence numbers.
  */
 export class Journal {
   readonly #options: JournalOptions
   #waiting: Waiting[] = []
   #running: Promise<void> | undefined
   #file: JournalFile | undefined
-  /** The previous file. It is kept for as long as it is needed. */
+  /** The previous journal file, which is kept until it is no longer needed. */
   #full: JournalFile | undefined
   #checkpoint: Promise<void> | undefined
   #sequence = 0
   /** True if a released file is available for reuse. */
   #hasSpare = false
-  /** Logs that may still have batches in a journal file. Invalidated entries and a reused file's old blocks count. */
+  /**
+   * The logs that may still have batches in a journal file. This includes invalidated entries and the old blocks of a
+   * reused file.
+   */
   #written = new Set<string>()
   #isPurgeDue = false
   /** True if the last write failed. The next block reuses the sequence number and must overwrite the failed block. */
@@ -84,20 +88,20 @@ export class Journal {
     this.#options = options
   }
 
-  /** False after a failure, or while the journal grows faster than the logs' own files can be written. */
+  /** False after a failure, or while the journal is growing faster than its data can be written to the logs. */
   get isOpen(): boolean {
     if (this.#failure !== undefined || this.#closed) return false
     return (this.#file?.sizeBytes ?? 0) < 2 * this.#options.fileBytesMax
   }
 
-  /** Resolves when the entry is durable. The caller may retry after a shortage, but not after a disk error. */
+  /** Resolves when the entry is durable. The caller may retry after a resource shortage, but not after a disk error. */
   append(entry: JournalEntry): Promise<void> {
     return new Promise((resolve, reject) => {
       this.add(entry, { written: (error) => (error === undefined ? resolve() : reject(error)) })
     })
   }
 
-  /** Like `append`, without a promise. */
+  /** Like `append`, but uses a callback instead of a promise. */
   add(entry: JournalEntry, writer: JournalWriter): void {
     if (this.#failure !== undefined) return writer.written(this.#failure)
     this.#waiting.push({ entry, writer })
@@ -116,7 +120,7 @@ export class Journal {
     return this.#written.has(name)
   }
 
-  /** Removes all current journal files once their data is durable elsewhere. No copy of an erased record remains. */
+  /** Removes all current journal files once their data is durable elsewhere, so that deleted records are gone. */
   purge(): void {
     this.#isPurgeDue = true
     this.#running ??= this.#run()
@@ -131,8 +135,8 @@ export class Journal {
   }
 
   async #run(): Promise<void> {
-    // Logs whose flushes started together share a block. They all reach this point within one microtask, so the write
-    // does not need to wait for the next event-loop iteration.
+    // Logs that started their flushes together share a block. They all reach this point within one microtask, so the
+    // write does not need to wait for the next event-loop iteration.
     await Promise.resolve()
     while (this.#waiting.length > 0) {
       const group = takeBlock(this.#waiting)
@@ -151,7 +155,7 @@ export class Journal {
     this.#running = undefined
   }
 
-  /** A purge can start only between two blocks, and only if no earlier file is being released. */
+  /** A purge can start only between two blocks, and only if no earlier journal file is being released. */
   #beginPurge(): void {
     const file = this.#file
     if (!this.#isPurgeDue || this.#full !== undefined || this.#failure !== undefined || this.#closed) return
@@ -194,7 +198,7 @@ export class Journal {
     this.#sequence = sequence
   }
 
-  /** Returns the number of zeros to write after a block that ends at `end`, to preallocate space for later blocks. */
+  /** Returns how many zero bytes to write after a block that ends at `end`. They preallocate space for later blocks. */
   #growthBehind(file: JournalFile, end: number): number {
     if (end <= file.preparedBytes) return 0
     return Math.min(GROWTH_BYTES_MAX, Math.floor(this.#options.fileBytesMax / GROWTHS_PER_FILE))
@@ -222,7 +226,7 @@ export class Journal {
     return this.#file
   }
 
-  /** Releases a full file once its data is durable elsewhere. The file is kept if a log cannot be synced. */
+  /** Releases a full journal file once its data is durable in the logs. Keeps it if a log cannot be synced. */
   async #settle(file: JournalFile, { keepsSpare }: { readonly keepsSpare: boolean }): Promise<void> {
     const { fileSystem, directory, logger, repeat, settle } = this.#options
     try {
@@ -234,7 +238,8 @@ export class Journal {
       if (!settled || this.#closed) return
       await repeat(() => fileSystem.rename(file.path, join(directory, JOURNAL_SPARE_FILE)))
       if (!keepsSpare) await fileSystem.remove(join(directory, JOURNAL_SPARE_FILE))
-      // Sync before forgetting the file. A truncation must invalidate the file's entries until the removal is durable.
+      // Sync the directory before forgetting the file. Until the file's removal is durable, a truncation must still
+      // invalidate its entries.
       await fileSystem.syncDirectory(directory)
       this.#hasSpare = keepsSpare
       this.#full = undefined

@@ -20,7 +20,7 @@ interface ReplayDirectory {
 
 type DataEntry = Exclude<ReadEntry, { kind: 'void' }>
 
-/** Describes what to replay. It is built without reading the entry payloads. */
+/** Describes which journal entries to replay. Building it does not require reading the entry payloads. */
 interface JournalSurvey {
   /** Names of the files that contain valid blocks. */
   readonly files: readonly string[]
@@ -36,7 +36,7 @@ interface JournalSurvey {
 const PART_BYTES = 64 * 1024 * 1024
 const CONCURRENT_LOGS = 4
 
-/** Removes the journal. The logs must already be durable without it. */
+/** Removes the journal. Its data must already be durable in the log files. */
 export async function removeJournal(fileSystem: FileSystem, directory: string): Promise<void> {
   const names = (await fileSystem.list(directory)).filter((name) => isJournalFile(name) || name === JOURNAL_SPARE_FILE)
   for (const name of names) await fileSystem.remove(join(directory, name))
@@ -45,7 +45,8 @@ export async function removeJournal(fileSystem: FileSystem, directory: string): 
 
 /**
  * Replays the journal into the log files before any log is opened. Removes the journal once everything is durable. A
- * crash during replay is harmless. If the journal is damaged, every log that may have lost records is marked damaged.
+ * crash during replay is harmless. If the journal is damaged, every log that may have lost records is marked as
+ * damaged.
  */
 export async function replayJournal(services: ReplayServices, directory: ReplayDirectory): Promise<void> {
   const survey = await surveyJournal(services.fileSystem, directory.path)
@@ -141,7 +142,7 @@ async function* blocksOf(
   }
 }
 
-/** Calls `replay` for each part of the journal, in order, with the part's entries grouped by log name. */
+/** Calls `replay` for each part of the journal, in order. The entries of each part are grouped by log name. */
 async function replayParts(
   fileSystem: FileSystem,
   directory: string,
@@ -185,7 +186,7 @@ async function replayLog(
   const path = join(directory.path, log.name)
   const bases = (await fileSystem.list(path)).map((file) => parseOffsetFileName(file, LOG_SUFFIX))
   const last = bases.findLast((base) => base !== undefined)
-  // Earlier segments were complete and durable before the last one was rolled.
+  // The earlier segments were complete and durable before the log rolled to the last segment.
   const entries = log.entries.filter((entry) => entry.segmentBase === last && entry.topicId === topicId)
   if (last === undefined || entries.length === 0) return undefined
   const segment = join(path, offsetFileName(last, LOG_SUFFIX))

@@ -95,7 +95,7 @@ export class LogCopy {
     await fileSystem.syncDirectory(this.directory)
   }
 
-  /** Returns a function that reports whether the segment file has been truncated or replaced since this call. */
+  /** Returns a function that reports whether the segment file has been truncated or replaced in the meantime. */
   #watch(segment: Segment): () => boolean {
     const state = this.#state
     const { generation, truncating, swaps } = state
@@ -130,7 +130,7 @@ export class LogCopy {
     await this.#syncBatches(segment, Math.max(writtenBytes, durableBytes))
   }
 
-  /** Syncs the copy, after truncating any bytes that an earlier attempt left beyond the last batch. */
+  /** Truncates any bytes that an earlier attempt left after the last batch, and then syncs the copy. */
   async #syncBatches(segment: Segment, endBytes: number): Promise<void> {
     try {
       await this.#write(segment.path, async (file) => {

@@ -23,11 +23,11 @@ export interface LogMoverOptions {
   readonly logger: Logger
   /** Log directories in which operations fail instead of waiting for disk space. */
   readonly impatient: Set<string>
-  /** Called when a log dir fails, if that dir may already contain the copy of a log. */
+  /** Called when a log dir fails and may already contain a copy of a log that is being moved. */
   readonly onDoubt: (dir: LogDir) => Promise<void>
 }
 
-/** The final switch starts when at most this many bytes remain to be copied. The switch blocks flushes. */
+/** The final switch blocks flushes, so it starts only when at most this many bytes remain to be copied. */
 const LAST_BYTES_MAX = 1024 * 1024
 /** How long to back off when all moves are waiting for disk space. */
 const WAIT_MS = 1000
@@ -44,7 +44,7 @@ interface Move {
   working: Promise<unknown>
 }
 
-/** Moves logs between log dirs (KIP-113), one at a time. A move that waits for space does not block the others. */
+/** Moves logs between log dirs (KIP-113), one at a time. A move that lacks disk space does not block the others. */
 export class LogMover {
   readonly #options: LogMoverOptions
   /** The pending moves in processing order, keyed by partition directory name. */
@@ -161,7 +161,7 @@ export class LogMover {
       to.noteCleanable(log)
       this.#onMoved(name, move)
       // Wait for the cleanup so that it cannot race with a move back to the old dir. Errors are ignored here, because a
-      // failed log dir logs its own error.
+      // log dir failure is logged elsewhere.
       await cleanUp.catch(() => undefined)
       return true
     } catch (error) {
@@ -196,7 +196,7 @@ export class LogMover {
     this.#options.impatient.delete(copy.directory)
     log.endCopy()
     try {
-      // The final switch was only partly done, and the log is still served from the old dir.
+      // The final switch was only partly completed, and the log is still served from the old dir.
       if (log.failure === undefined && to.has(name)) await to.setAside(name, { suffix: deletedDirectory, delayMs: 0 })
       await to.removeFuture(copy.directory, name)
     } catch (error) {

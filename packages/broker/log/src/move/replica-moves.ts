@@ -13,7 +13,7 @@ export interface ReplicaMovesOptions extends Omit<LogMoverOptions, 'onDoubt'> {
   /** The online log dirs. A dir is removed from the list when it fails. */
   readonly dirs: readonly LogDir[]
   readonly placement: Placement
-  /** Durably records that a log dir may hold outdated copies. */
+  /** Persists the fact that a log dir may hold outdated copies. */
   readonly noteMissed: (dir: LogDir) => Promise<void>
 }
 

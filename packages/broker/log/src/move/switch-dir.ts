@@ -67,7 +67,7 @@ async function switchOver(
     return { cleanUp }
   }
   const swapping = swap()
-  // File reads wait for the switch. DeleteRecords waits too, because the new log start offset must go into the
+  // File reads must wait for the switch. So must DeleteRecords, because the new log start offset has to go into the
   // checkpoints of the new dir.
   state.swapping = swapping.then(
     () => undefined,

@@ -11,9 +11,9 @@ import {
   SEQUENCE_MODULUS
 } from './producer-entry.ts'
 
-/** From this transaction.version on, each transaction has its own producer epoch (KIP-890). */
+/** Starting with this transaction.version, each transaction has its own producer epoch (KIP-890). */
 const EPOCH_PER_TRANSACTION_VERSION = 2
-/** The maximum epoch. Only markers use it, and it cannot be bumped further. */
+/** The maximum producer epoch. Only transaction markers use this epoch, and it cannot be bumped. */
 const EPOCH_MAX = 32_767
 
 /** A rejected batch that its producer will retry. */
@@ -24,7 +24,7 @@ export interface PostponedBatch {
 
 /**
  * Checks a client's batch against the producer state in the log. Returns the original batch if this one is a duplicate,
- * and otherwise undefined. If the batch opens a transaction, `transactionVersion` is that transaction's version, if
+ * and undefined otherwise. If the batch opens a transaction, `transactionVersion` is that transaction's version, if
  * known.
  *
  * A producer that has no batches in the log may start with any sequence number (KIP-360), because retention may have
@@ -62,9 +62,9 @@ export function checkEpoch(
 }
 
 /**
- * Checks whether an end marker may be appended. From transaction.version 2 on, a marker carries the transaction's epoch
- * plus one. A marker with the producer's current epoch is therefore a late one, and it would wrongly end the next
- * transaction. Such a marker is harmless if no transaction is open. In that case it is a retry by the coordinator,
+ * Checks whether an end marker may be appended. Starting with transaction.version 2, a marker carries the transaction's
+ * epoch plus one. A marker with the producer's current epoch has therefore arrived late and would wrongly end the next
+ * transaction. Such a marker is harmless if no transaction is open. In that case, it is a retry by the coordinator,
  * which may write a marker twice.
  */
 export function checkMarker(

@@ -29,9 +29,9 @@ export async function loadProducers(
 }
 
 /**
- * Like `loadProducers`, but also completes the transaction indexes. It is used at startup. The indexes are durable up
- * to each snapshot. Later entries are rebuilt from the batches, which have to be read for the producer state anyway. If
- * an entire index is lost, the scan starts before that index's segment.
+ * Like `loadProducers`, but also brings the transaction indexes up to date. Called at startup. The indexes are durable
+ * up to each snapshot. Later entries are rebuilt from the batches, which have to be read for the producer state anyway.
+ * If an entire index is lost, the scan starts before the segment of that index.
  */
 export async function loadProducersAndAborted(
   state: LogState,

@@ -14,9 +14,12 @@ import {
 
 const NO_OFFSET = Offset(-1)
 
-/** Maximum number of producers for which a rejected batch is tracked. */
+/** The maximum number of producers whose rejected batches are tracked. */
 const POSTPONED_MAX = 1_000
-/** The minimum time to track a rejected batch: librdkafka's default `delivery.timeout.ms`, which exceeds Java's. */
+/**
+ * The minimum time for which a rejected batch is tracked. It equals librdkafka's default `delivery.timeout.ms`, which
+ * is longer than the Java client's default.
+ */
 const POSTPONED_MS = 300_000
 
 interface CompletedTransaction {
@@ -26,20 +29,20 @@ interface CompletedTransaction {
 
 /**
  * Tracks the producers of a partition: their epochs, their last batches, and the start offsets of open transactions
- * (KIP-98, KIP-360). Leaders validate batches and update the state. Followers and recovery skip the validation, and
- * arrive at the same state.
+ * (KIP-98, KIP-360). Leaders validate batches and update the state. Followers and recovery skip the validation but end
+ * up with the same state.
  */
 export class ProducerStateManager {
   readonly #entries = new SparseMap<ProducerId, ProducerEntry>()
   /** Completed transactions whose markers are not yet below the high watermark, ordered by first offset. */
   #completed: CompletedTransaction[] = []
-  /** The first offset of each open transaction. Ascending, since transactions are added in log order. */
+  /** The first offset of each open transaction. The offsets ascend, because transactions are added in log order. */
   readonly #open = new SparseMap<ProducerId, Offset>()
-  /** Rejected batches that will be retried, for producers that have nothing in the log yet. */
+  /** The rejected batches that will be retried. Only tracked for producers that have nothing in the log yet. */
   readonly #postponed = new SparseMap<ProducerId, PostponedBatch & { seenMs?: number }>()
   readonly #unknownGuard: Offset
 
-  /** `reloads` counts the reloads so far. A reload invalidates all guards, because marker offsets are not saved. */
+  /** `reloads` is the reload count. Marker offsets are not saved, so a reload invalidates all transaction guards. */
   constructor(reloads = 0) {
     this.#unknownGuard = Offset(-1 - reloads)
   }
@@ -60,7 +63,7 @@ export class ProducerStateManager {
 
   /**
    * Remembers that a client's batch was rejected and will be retried. Later batches may already be in flight. If one of
-   * them were accepted as the producer's first batch, the retried batch would be out of order forever.
+   * them were accepted as the producer's first batch, every retry would be rejected as out of order.
    */
   postpone({ producerId, producerEpoch, baseSequence }: ProducedBatch): void {
     if (producerId < 0 || (this.#entries.get(producerId)?.batches.length ?? 0) > 0) return
@@ -100,7 +103,7 @@ export class ProducerStateManager {
     enterEpoch(entry, batch.producerEpoch)
     if (this.#postponed.size > 0) this.#postponed.delete(batch.producerId)
     const { batches } = entry
-    // Avoid `shift`. It gives up the array's first slot, so nearly every append would have to reallocate the array.
+    // Avoid `shift`. It discards the array's first slot, so nearly every append would have to reallocate the array.
     if (batches.length === REMEMBERED_BATCHES) {
       for (let at = 1; at < REMEMBERED_BATCHES; at++) batches[at - 1] = batches[at]!
       batches.pop()
@@ -119,7 +122,7 @@ export class ProducerStateManager {
     }
   }
 
-  /** Applies the end marker at `offset`. Returns the producer's open transaction if the marker aborts it. */
+  /** Applies the end marker at `offset`. If the marker aborts an open transaction, returns that transaction. */
   appendMarker(marker: EndMarker, offset: Offset): AbortedTransaction | undefined {
     const entry = this.#entryFor(marker.producerId)
     enterEpoch(entry, marker.producerEpoch)
@@ -137,7 +140,7 @@ export class ProducerStateManager {
     return { producerId: marker.producerId, firstOffset, lastOffset: offset, lastStableOffset }
   }
 
-  /** Returns the first offset of the oldest transaction that is open or has an unreplicated marker, or -1 if none. */
+  /** Returns the first offset of the oldest transaction that is open or whose marker is not replicated, or -1. */
   firstUnstableOffset(highWatermark: Offset): Offset {
     if (this.#completed.length > 0) {
       this.#completed = this.#completed.filter((transaction) => transaction.lastOffset >= highWatermark)
@@ -149,7 +152,7 @@ export class ProducerStateManager {
 
   /**
    * Removes producers that have been idle for `expirationMs` and have no open transaction. Returns the number removed.
-   * `nowMs` comes from the monotonic clock, so that neither a wall clock jump nor old client timestamps can make a
+   * `nowMs` comes from the monotonic clock. Otherwise, a wall clock jump or old client timestamps could make a
    * duplicate batch look new.
    */
   expire(nowMs: number, expirationMs: number): number {

@@ -1,14 +1,17 @@
 import type { Offset } from '@gregor/base'
 import type { TailCache } from './tail-cache.ts'
 
-/** Batches above the high watermark get this multiple of a log's usual limit, because followers may need them. */
+/**
+ * A log's usual cache limit is multiplied by this factor for batches above the high watermark, because followers may
+ * still need them.
+ */
 const UNCOMMITTED_FACTOR = 8
 
 /** The memory for recent batches, shared by all logs. Eviction starts with the log that has been idle the longest. */
 export class CacheBudget {
   readonly #bytesMax: number
   readonly #bytesMaxPerLog: number
-  /** The caches that use memory, ordered by when they last changed in size, oldest first. */
+  /** The caches that currently use memory, ordered by the time of their last size change, oldest first. */
   readonly #caches = new Set<TailCache>()
   #bytes = 0
 
@@ -21,7 +24,7 @@ export class CacheBudget {
     return this.#bytes
   }
 
-  /** Stores the size of a cache. If a limit is exceeded, evicts already written batches from any of the caches. */
+  /** Updates the size of a cache. If a limit is exceeded, evicts batches that are already on disk from any cache. */
   account({ tail: cache, highWatermark }: { readonly tail: TailCache; readonly highWatermark: Offset }): void {
     cache.evict(this.#bytesMaxPerLog, highWatermark)
     cache.evict(this.#bytesMaxPerLog * UNCOMMITTED_FACTOR)

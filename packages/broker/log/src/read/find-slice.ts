@@ -5,12 +5,12 @@ import { logName, type LogServices, type LogState } from '../log-state.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { ReadOptions } from '../types.ts'
 
-/** Sending a page near the end of the cached data starts the kernel's readahead, which may wait for the disk. */
+/** Sending a page near the end of the cached data triggers the kernel's readahead, which may block on the disk. */
 const CACHED_AHEAD_BYTES = 16 * 1024 * 1024
 
 /**
- * Finds complete batches that can be sent straight from the page cache. The offset index tells where they end. Returns
- * undefined if the batches have to be read as usual.
+ * Uses the offset index to find complete batches that can be sent straight from the page cache. Returns undefined if
+ * the batches have to be read as usual.
  */
 export async function findSlice(
   state: LogState,

@@ -32,8 +32,8 @@ export async function positionOf(
 }
 
 /**
- * Searches with the current index. Returns 'misled' if no batch starts at the index entry's position. It also returns
- * 'misled' if that batch ends after the entry's offset, because the search would otherwise skip earlier batches.
+ * Searches with the current index. Returns 'misled' if no batch starts at the position in the index entry. Also returns
+ * 'misled' if that batch ends after the entry's offset, because the search would skip earlier batches.
  */
 async function locate(services: LogServices, segment: Segment, from: Offset): Promise<number | undefined | 'misled'> {
   const entry = entryFor(segment.offsetIndex, from, segment.baseOffset)

@@ -53,8 +53,8 @@ interface LeasedRecords {
 }
 
 /**
- * Reads complete batches from `position` up to the limits, but always at least one batch. If the first batch exceeds
- * `batchBytesMax`, returns only its size. Returns undefined if there is no batch.
+ * Reads complete batches from `position` until a limit is reached, but always reads at least one batch. If the first
+ * batch exceeds `batchBytesMax`, returns only its size. Returns undefined if there is no batch.
  */
 async function readComplete(
   file: FileHandle,
@@ -97,7 +97,7 @@ export function checkCrcs(records: Buffer, where: { readonly path: string; reado
 export const wrongChecksum = (path: string, position: number): CorruptLogError =>
   new CorruptLogError(`${path} has a record batch with a wrong checksum at position ${position}`)
 
-/** Returns the offset after the records, and remembers its position for the next read. */
+/** Returns the offset that follows the records. Remembers the file position of that offset for the next read. */
 function finishRead(
   state: LogState,
   segment: Segment,

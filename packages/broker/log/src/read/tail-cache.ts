@@ -5,14 +5,17 @@ import type { LogRead, ReadOptions } from '../types.ts'
 const NO_RECORDS = Buffer.alloc(0)
 const FIRST_SLAB_BYTES = 4096
 const SLAB_BYTES_MAX = 256 * 1024
-/** Each batch has 32 bytes of overhead. It is counted in steps, so that most appends do not change the total. */
+/**
+ * Each batch has 32 bytes of overhead. The overhead is accounted for in steps of this many batches, so that most
+ * appends do not change the total.
+ */
 const OVERHEAD_STEP_BATCHES = 16
 const OVERHEAD_STEP_BYTES = 32 * OVERHEAD_STEP_BATCHES
 
-/** Recent batches of one segment, laid out contiguously as in its file. */
+/** The recent batches of one segment, laid out contiguously as they are in the segment file. */
 interface Slab {
   readonly segment: Segment
-  /** Position of the first byte in the segment's file. */
+  /** The position of the slab's first byte within the segment file. */
   readonly filePosition: number
   readonly bytes: Buffer
   /** Undefined if the slab is a single batch that was not copied because it is too large for the pool. */
@@ -35,10 +38,10 @@ export interface CachedBatch {
 
 /**
  * Caches the newest batches of a log, so that followers and consumers at the tail are served without I/O. Batches stay
- * at least until they are written to the file, and longer if memory allows.
+ * in the cache at least until they are written to the file, and longer if memory allows.
  *
- * Batches are copied into pooled slabs, so that network buffers can be reused immediately and readers get adjacent
- * batches as a single view. Slabs start small and double in size, so a low-traffic log uses little memory.
+ * Batches are copied into pooled slabs. This lets network buffers be reused immediately, and it lets readers get
+ * adjacent batches as a single view. Slabs start small and double in size, so a low-traffic log uses little memory.
  */
 export class TailCache {
   /** The size that the `CacheBudget` last recorded for this cache. */
@@ -65,7 +68,7 @@ export class TailCache {
     slab.usedBytes += batch.sizeBytes
   }
 
-  /** Reads complete batches from `from`, which must be below the log end. Returns undefined on a cache miss. */
+  /** Reads complete batches starting at `from`, which must be below the log end. Returns undefined on a miss. */
   read(from: Offset, { maxBytes, upTo, minOneBatch, enoughBytes = Infinity }: ReadOptions): LogRead | undefined {
     let index = this.#slabIndexOf(from)
     if (index < 0) return undefined
@@ -121,7 +124,7 @@ export class TailCache {
     while (this.#slabs.length > 0 && this.#slabs[0]!.segment.baseOffset <= segment.baseOffset) this.#dropFirst()
   }
 
-  /** Drops all slabs, even unwritten ones. They are not reused, since a write to a failed disk may still use them. */
+  /** Drops all slabs, even unwritten ones. They are not reused, since a hung disk write may still be reading them. */
   clear(): void {
     this.#slabs = []
     this.#memoryBytes = 0
@@ -164,7 +167,7 @@ export class TailCache {
   }
 }
 
-/** The source buffer of such a large batch is never reused, so the cache can keep it instead of making a copy. */
+/** The source buffer of a batch this large is never reused, so the cache can keep the buffer instead of copying it. */
 function isWorthAdopting(batch: CachedBatch): boolean {
   return batch.sizeBytes > POOLED_BYTES_MAX && batch.sizeBytes * 2 >= batch.source.buffer.byteLength
 }
@@ -178,7 +181,7 @@ function firstBatchWith(slab: Slab, offset: Offset): number {
   return countWhile(slab.nextOffsets, (next) => next <= offset)
 }
 
-/** Takes batches from a slab, starting with the one that contains `from`, limited by `maxBytes` and `upTo`. */
+/** Takes batches from a slab, starting with the one that contains `from` and stopping at `maxBytes` or `upTo`. */
 function takeBatches(
   slab: Slab,
   wanted: { readonly from: Offset; readonly upTo: Offset; readonly maxBytes: number; readonly must: boolean }
@@ -188,7 +191,7 @@ function takeBatches(
   if (first >= ended) return undefined
   const start = slab.positions[first]!
   const fitting = countWhile(slab.positions, (position) => position <= start + wanted.maxBytes)
-  // The last of these batches starts within the limit, but it fits only if the rest of the slab fits.
+  // The last of these batches starts within the size limit. It ends within the limit only if the whole slab does.
   const whole = slab.usedBytes <= start + wanted.maxBytes ? fitting : fitting - 1
   const end = Math.min(ended, wanted.must ? Math.max(whole, first + 1) : whole)
   if (end <= first) return undefined

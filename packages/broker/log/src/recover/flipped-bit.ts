@@ -14,8 +14,8 @@ const POLYNOMIAL = 0x82f63b78
 const LENGTH_BITS = 31
 
 /**
- * Whether `bytes` starts with a complete record batch that has a single flipped bit. A crash almost never flips one
- * bit, because it loses entire sectors. More bytes may follow the batch.
+ * Whether `bytes` starts with a complete record batch that has a single flipped bit. More bytes may follow the batch. A
+ * crash almost never flips a single bit, because crashes lose entire sectors.
  *
  * The checksum does not cover the base offset, so the base offset is compared with `expectedOffset` if that is given.
  * Old batches in a reused file differ from valid ones only in their offsets.
@@ -46,7 +46,7 @@ function hasFlippedBitUnderCrc(bytes: Buffer): boolean {
   return false
 }
 
-/** Whether the base offset, which the checksum does not cover, differs from `expectedOffset` in exactly one bit. */
+/** Whether the base offset differs from `expectedOffset` in exactly one bit. The checksum does not cover this field. */
 export function hasFlippedOffsetBit(bytes: Buffer, expectedOffset: number, at = 0): boolean {
   // Use BigInt, because a number would lose precision if a high bit of the offset is flipped.
   const flipped = BigInt.asUintN(64, bytes.readBigInt64BE(at + BATCH.BASE_OFFSET) ^ BigInt(expectedOffset))

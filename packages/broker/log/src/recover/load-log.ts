@@ -82,8 +82,8 @@ function noteDuration(
 
 /**
  * Removes producer snapshots that are beyond the log end offset or belong to an earlier log. The removal must be
- * durable before the log grows past their offsets. The reason is that the newest snapshot determines the log end offset
- * after a clean shutdown.
+ * durable before the log grows past their offsets, because the newest snapshot determines the log end offset after a
+ * clean shutdown.
  */
 async function dropInvalidSnapshots(
   state: LogState,
@@ -171,8 +171,8 @@ async function reindexWhereMissing(
     services.logger.warn({ segment: segment.path }, 'an index is missing; rebuilding it')
     const rebuilt = await reindexSegment(services, segment, { indexIntervalBytes })
     indexMaxTimestamp(rebuilt)
-    // Never write the offset and time indexes without the transaction index. After a crash, the missing transaction
-    // index would go undetected.
+    // Never write the offset and time indexes without the transaction index. If the broker then crashed, it would not
+    // notice that the transaction index is missing.
     if (!rebuilt.transactionsLost) await replaceIndexes(rebuilt, services)
     rebuilt.nextOffset = segments[index + 1]?.baseOffset ?? rebuilt.nextOffset
     indexed[index] = rebuilt
@@ -188,7 +188,7 @@ async function rebuildEpochs(
   for (const segment of segments) await scanEpochs(services, segment, options.epochs)
 }
 
-/** Records before the first segment are in tiered storage. Without a checkpoint, the log starts at its oldest epoch. */
+/** Records before the first segment are in tiered storage. If there is no checkpoint, uses the oldest epoch's start. */
 function tieredStart(options: LoadOptions & { readonly epochs: LeaderEpochCache }, localStartOffset: Offset): Offset {
   return Offset(
     Math.min(options.logStartOffset ?? options.epochs.entries[0]?.startOffset ?? Infinity, localStartOffset)

@@ -68,8 +68,9 @@ export async function loadSegments(
 }
 
 /**
- * Finishes any compaction swaps that a crash interrupted. A `.swap` file is always complete. It replaces the segment
- * with the same name, and all segments that start within its offset range. Resolves with true if a swap was found.
+ * Finishes any compaction swaps that were interrupted by a crash. A `.swap` file is always complete. It replaces the
+ * segment with the same name and all segments that start within its offset range. Resolves with true if a swap was
+ * found.
  */
 async function finishSwaps(services: LogServices, directory: string, names: readonly string[]): Promise<boolean> {
   const { fileSystem } = services
@@ -94,7 +95,7 @@ async function finishSwaps(services: LogServices, directory: string, names: read
   return swaps.length > 0
 }
 
-/** Finds the offset after the last batch. Returns at least `base` + 1, so that the old indexes are removed too. */
+/** Returns the offset after the last batch. The result is at least `base` + 1, so that the old indexes get removed. */
 async function endOf(services: LogServices, path: string, base: number): Promise<number> {
   let end = base + 1
   const file = await services.fileSystem.open(path, 'read')

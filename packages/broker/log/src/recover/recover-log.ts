@@ -28,7 +28,7 @@ export interface Recovery {
   readonly logStartOffset: Offset
 }
 
-/** Checks the segments from the recovery point on, truncates a torn tail, and rebuilds indexes and epochs. */
+/** Checks the segments starting at the recovery point, truncates a torn tail, and rebuilds the indexes and epochs. */
 export async function recoverSegments(
   services: LogServices,
   segments: readonly Segment[],
@@ -89,7 +89,7 @@ async function checkAndIndex(
       ...(resumed === undefined ? {} : { from: resumed }),
       onBatch: (_, header) => {
         indexBatch(checked, header, recovery.indexIntervalBytes)
-        // Aborted transactions that follow a recovery mark are found later, when the producer state is loaded.
+        // Aborted transactions after a recovery mark will be found when the producer state is loaded.
         if (resumed === undefined && isControl(header.attributes)) checked.transactionsLost = true
         if (header.leaderEpoch >= 0) recovery.epochs.assign(LeaderEpoch(header.leaderEpoch), Offset(header.baseOffset))
       }

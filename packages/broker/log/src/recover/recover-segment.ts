@@ -33,11 +33,11 @@ export interface SegmentCheck {
  * Checks the length, magic, offset order and CRC of each batch in a segment file. `onBatch` is called for each valid
  * batch.
  *
- * A crash loses unsynced data. It can lose the end of the file. Because a disk may reorder writes, it can also lose
- * some sectors of the last writes. Lost sectors read as zeros, because a segment only grows. The bytes after the valid
- * batches are therefore a torn tail if they contain no valid batch, or if they contain a lost sector.
+ * A crash loses unsynced data, so the end of the file may be missing. Because a disk may reorder writes, some sectors
+ * of the last writes may be missing too. Lost sectors read as zeros, because a segment only grows. The bytes after the
+ * valid batches are therefore a torn tail if they contain no valid batch, or if they contain a lost sector.
  *
- * If invalid bytes contain no lost sector and are followed by a valid batch, they were damaged after being written.
+ * If the invalid bytes contain no lost sector and are followed by a valid batch, they were damaged after being written.
  * Truncating them would lose records that may have been acknowledged. A complete batch with a single flipped bit also
  * counts as damage, because a crash cannot flip one bit.
  */
@@ -105,10 +105,10 @@ interface Search {
 }
 
 /**
- * Returns where to search for a valid batch after an invalid one. If the invalid batch has a plausible header, the
- * search skips that batch, because its records may contain bytes that look like batches (for example, a log file stored
- * in a topic). The offsets in the header are not trusted, since one flipped bit in an offset would hide all later
- * batches.
+ * Returns the position at which to resume the search after an invalid batch. If the invalid batch has a plausible
+ * header, the search skips its records, because they may contain bytes that look like batches (for example, a log file
+ * stored in a topic). The offsets in the header are not trusted, since one flipped bit in an offset would hide all
+ * later batches.
  */
 async function searchFrom(file: FileHandle, position: number, rest: Omit<Search, 'from'>): Promise<Search> {
   const { to } = rest

@@ -31,8 +31,9 @@ export interface RetentionRules {
 }
 
 /**
- * Returns how many of the oldest segments to delete. A segment is deleted if it is below the log start offset, exceeds
- * retention.bytes, or has only records older than retention.ms. Segments that extend to the high watermark are kept.
+ * Returns how many of the oldest segments to delete. A segment is deleted if it is below the log start offset, if the
+ * log exceeds retention.bytes, or if all its records are older than retention.ms. Segments that extend to the high
+ * watermark are kept.
  */
 export function countDeletable(segments: readonly SegmentAge[], rules: RetentionRules): number {
   const deletes = rules.config['cleanup.policy'].includes('delete')
@@ -59,7 +60,7 @@ export async function deleteOldSegments(
   services: LogServices,
   options: {
     readonly saveCheckpoints: () => Promise<void>
-    /** Schedules the checkpoints to be written once disk space is available. */
+    /** Arranges for the checkpoints to be written once disk space is available. */
     readonly saveLater: () => void
     readonly onProgress: () => void
     readonly removeLater: (paths: readonly string[], delayMs: number) => void
@@ -113,7 +114,8 @@ function plan(state: LogState, ages: readonly SegmentAge[], nowMs: TimestampMs):
     const count = countDeletable(ages, rules)
     return { count, rolls: count === segments.length }
   }
-  // A record with a future timestamp must not keep its segment on disk (KAFKA-20609).
+  // A record with a timestamp in the future must not prevent its segment from being removed from the disk
+  // (KAFKA-20609).
   const local = ages.map((age, index) =>
     age.largestTimestampMs > nowMs ? { ...age, largestTimestampMs: segments[index]!.createdMs } : age
   )
@@ -129,7 +131,7 @@ function plan(state: LogState, ages: readonly SegmentAge[], nowMs: TimestampMs):
   return { count, rolls: isActiveDue || count === segments.length }
 }
 
-/** Creates the file of an empty first segment, because the file name stores the log end offset. */
+/** Creates the file for an empty first segment, because the file name preserves the log end offset. */
 async function createFileOf(segment: Segment, services: LogServices): Promise<void> {
   if (segment.sizeBytes > 0 || segment.nameDurable) return
   await services.files.use(segment.path, 'create', (file) => file.sync())
@@ -175,7 +177,7 @@ async function agesOf(state: LogState, services: LogServices): Promise<SegmentAg
   return ages
 }
 
-/** A cheap check first: most logs have nothing to delete most of the time. */
+/** Do a cheap check first, because most logs rarely have anything to delete. */
 function mayDelete(state: LogState): boolean {
   const { config } = state
   const second = state.segments[1]

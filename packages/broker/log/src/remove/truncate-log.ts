@@ -17,7 +17,7 @@ import { scanSegment } from '../segment/scan-segment.ts'
 import { indexesOf, NO_TIMESTAMP, Segment } from '../segment/segment.ts'
 
 export interface CutOptions {
-  /** Saves the recovery point and log start offset. Called after the in-memory truncation, before any file changes. */
+  /** Saves the recovery point and log start offset. Called after the in-memory truncation, before files change. */
   readonly saveCheckpoints: () => Promise<void>
 }
 
@@ -58,8 +58,8 @@ interface Cut {
 }
 
 /**
- * A log must not end in a gap left by compaction: no reader could reach that end offset, and crash recovery would
- * mistake the shorter files for damage. The truncation point therefore moves back to the last batch before the gap.
+ * A log must not end in a compaction gap. No reader could reach such an end offset, and crash recovery would mistake
+ * the shorter files for damage. The truncation point therefore moves back to the last batch before the gap.
  */
 async function findCutAfterBatch(
   state: LogState,

@@ -45,8 +45,8 @@ interface PartialBatch {
 }
 
 /**
- * Checks that every batch in a log's files is complete, is in order, and matches its checksum. The log stays in use in
- * the meantime. A segment that is truncated, removed or replaced during its check is skipped.
+ * Checks that every batch in a log's files is complete, is in order, and matches its checksum. The log stays in use
+ * during the check. A segment is skipped if it is truncated, removed or replaced while it is being checked.
  */
 export class LogScrub {
   readonly #state: LogState
@@ -93,7 +93,7 @@ export class LogScrub {
     return { segment, endBytes, generation, swaps, position: 0, nextOffset, partial: undefined }
   }
 
-  /** Whether the file has not changed since the check started. */
+  /** Whether the file is unchanged since the check started. */
   #isStable({ segment, generation, swaps }: ScrubCursor): boolean {
     const state = this.#state
     const isSame = state.generation === generation && state.swaps === swaps && state.segments.includes(segment)
@@ -126,8 +126,7 @@ export class LogScrub {
 
 /**
  * Checks up to `segments` segments, starting with the one that contains `from`. Resolves with any damage that it finds.
- * It is called after an unexpected file error, because the cause may be an invalid index or a truncation rather than
- * damage.
+ * Called after an unexpected file error, because the cause may be an invalid index or a truncation rather than damage.
  */
 export async function findDamage(
   state: LogState,
@@ -181,7 +180,7 @@ function faultInOffsets(cursor: ScrubCursor, piece: Buffer, at: number): string 
   return undefined
 }
 
-/** Starts an incremental check of a batch that exceeds the chunk. Checking it all at once would block other work. */
+/** Starts to check a batch that is larger than the chunk. Checking it all at once would block other work. */
 function begin(cursor: ScrubCursor, piece: Buffer): string | undefined {
   cursor.partial = {
     sizeBytes: batchBytesOf(piece),

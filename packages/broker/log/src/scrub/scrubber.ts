@@ -15,7 +15,10 @@ export interface ScrubberOptions {
   readonly logger: Logger
   /** `log.scrub.bytes.per.second` */
   readonly bytesPerSecond: number
-  /** The delay before the first round. It is repeated until a log is open. `pauseMs` is the time between rounds. */
+  /**
+   * The delay before the first round. If no log is open by then, the scrubber waits for the same delay again. `pauseMs`
+   * is the time between rounds.
+   */
   readonly delayMs: number
   readonly pauseMs: number
   readonly scrubbedBytes: Counter
@@ -24,7 +27,7 @@ export interface ScrubberOptions {
 /** The maximum size of one read. It is small enough that other disk I/O is not delayed. */
 const PIECE_BYTES_MAX = 256 * 1024
 
-/** Reads all logs of a log dir at a limited rate. The aim is to find damage while other replicas are still intact. */
+/** Reads all logs of a log dir at a limited rate, in order to find damage while other replicas are still intact. */
 export class Scrubber {
   readonly #options: ScrubberOptions
   #timer: Timer | undefined
@@ -49,7 +52,7 @@ export class Scrubber {
   async #beginRound(): Promise<void> {
     const { delayMs, random } = this.#options
     const logs = [...this.#options.logs()]
-    // Right after startup the replicas may not be open yet. Retry soon instead of waiting for the next round.
+    // The replicas may not be open yet right after startup. Retry soon instead of waiting for the next round.
     if (logs.length === 0) return this.#after(delayMs, () => this.#beginRound())
     // Start with a random log, because a broker that restarts often would otherwise never reach the last logs.
     const first = random.int(logs.length)

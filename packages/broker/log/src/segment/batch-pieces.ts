@@ -8,7 +8,7 @@ import type { Segment } from './segment.ts'
 /** The number of bytes per read, unless a single batch is larger. One read may contain thousands of batches. */
 const PIECE_BYTES = 256 * 1024
 
-/** Complete, contiguous batches in a dedicated buffer. */
+/** A run of complete, contiguous batches in a dedicated buffer. */
 export interface BatchPiece {
   readonly batches: Buffer
   /** File position of the first batch. */

@@ -46,7 +46,7 @@ function bytesNeeded(buffer: Buffer, at: number, left: number): number {
   return bytes < BATCH_HEADER_BYTES || bytes > left || magicOf(buffer, at) !== MAGIC_V2 ? 0 : bytes
 }
 
-/** Reads `length` bytes from `position`. It returns fewer bytes only at the end of the file. */
+/** Reads `length` bytes at `position`. Returns fewer bytes only at the end of the file. */
 export async function readExactly(file: FileHandle, position: number, length: number): Promise<Buffer> {
   const buffer = Buffer.allocUnsafeSlow(length)
   const filled = await file.read(buffer, position)

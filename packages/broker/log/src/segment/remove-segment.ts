@@ -26,7 +26,7 @@ export async function removeIndexFiles(services: LogServices, segment: Segment):
   }
   for (const index of [segment.offsetIndex, segment.timeIndex]) await remove(index)
   if (segment.transactionIndex.count === 0 && !segment.transactionsLost) return
-  // As long as the offset and time indexes are missing, startup rebuilds all three indexes.
+  // If the offset and time indexes are missing, startup rebuilds all three indexes.
   await services.fileSystem.syncDirectory(segment.directory)
   await remove(segment.transactionIndex)
 }

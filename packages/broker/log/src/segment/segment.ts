@@ -58,11 +58,11 @@ export class Segment {
   sizeBytes: number
   /** The number of bytes that have been written to the file. */
   writtenBytes: number
-  /** The bytes that would survive a power cut, because they are durable in the file or in the log dir's journal. */
+  /** The number of bytes that are durable, either in the file or in the log dir's journal. */
   durableBytes: number
   /** Position of the first byte written since the last successful sync, or undefined if there is none. */
   unsyncedFrom: number | undefined
-  /** True if the last sync failed. The OS may have dropped earlier writes, which the next sync would not report. */
+  /** True if the last sync failed. The OS may have dropped earlier writes, and the next sync would not report that. */
   syncFailed = false
   /** Offset after the last batch. */
   nextOffset: Offset
@@ -126,7 +126,7 @@ export function indexesOf(segment: Segment): readonly IndexFile[] {
   return [segment.offsetIndex, segment.timeIndex, segment.transactionIndex]
 }
 
-/** Whether to roll a new segment before `batch`. Checks size, age, index capacity and relative offset overflow. */
+/** Whether `batch` needs a new segment because of size, age, a full index, or a relative offset overflow. */
 export function mustRoll(
   segment: Segment,
   batch: PlacedBatch,
@@ -160,7 +160,7 @@ function isIndexFull(segment: Segment, config: LogConfig): boolean {
   )
 }
 
-/** Updates a segment for a newly appended batch, and adds index entries when they are due. */
+/** Updates a segment for a newly appended batch. Adds index entries if the index interval has been reached. */
 export function placeBatch(segment: Segment, batch: PlacedBatch, indexIntervalBytes: number): void {
   if (segment.sizeBytes === 0) segment.firstTimestampMs = batch.maxTimestampMs
   if (segment.maxTimestamp === undefined || batch.maxTimestampMs > segment.maxTimestamp.timestampMs) {

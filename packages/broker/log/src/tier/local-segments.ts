@@ -60,7 +60,7 @@ export async function contentOf(state: LogState, services: LogServices, baseOffs
   }
 }
 
-/** Returns the base offset of the last segment that starts in the tiered range. Falls back to the first segment. */
+/** Returns the base offset of the last segment that starts in the tiered range, or else of the first segment. */
 export function copyStartOf({ config, segments, tierEndOffset, logStartOffset }: LogState): Offset | undefined {
   if (!isTiered(config)) return undefined
   const { baseOffset } = segments.findLast((segment) => segment.baseOffset <= tierEndOffset) ?? segments[0]!

@@ -11,7 +11,7 @@ import { Segment } from '../segment/segment.ts'
 import type { LogPrefix } from './types.ts'
 
 /**
- * Empties a log and restarts it after the records that are in tiered storage. A single rename is the commit point. If
+ * Empties a log and restarts it after the last record in tiered storage. The change is committed by a single rename. If
  * the broker crashes before the rename, recovery finds an empty log and drops any epochs or snapshots beyond the log
  * end.
  */

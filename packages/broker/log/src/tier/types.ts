@@ -31,7 +31,7 @@ export interface SegmentContent extends LogPrefix {
 }
 
 /**
- * The interface that tiered storage needs from a log (KIP-405). With `remote.storage.enable`, a log only deletes
+ * The interface that tiered storage needs from a log (KIP-405). If `remote.storage.enable` is set, a log only deletes
  * segments that are in tiered storage or below its start offset. Such a log never advances its start offset on its own.
  */
 export interface TieredLog {
@@ -43,7 +43,7 @@ export interface TieredLog {
   contentOf(baseOffset: Offset): Promise<SegmentContent>
   /** Returns the aborted transactions that overlap a local offset range below the last stable offset. */
   abortedBetween(from: Offset, to: Offset): Promise<AbortedTransaction[]>
-  /** The offset at which a new replica starts if it skips the tiered records. Undefined means the log start offset. */
+  /** The offset at which a new replica starts if it skips the tiered records. Defaults to the log start offset. */
   readonly copyStartOffset: Offset | undefined
   /** `offset` must be the base offset of a segment. */
   prefixAt(offset: Offset): Promise<LogPrefix>

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals'
 import { type CompactionRules, planCompaction, type SegmentToCompact } from '../../src/compact/compaction-plan.ts'
 import { at } from '../support/logs.ts'
 
-/** Segments of 100 bytes and ten offsets each, written one minute apart. */
+/** Each segment has 100 bytes and ten offsets. The segments were written one minute apart. */
 const segments: readonly SegmentToCompact[] = [0, 1, 2, 3].map((index) => ({
   baseOffset: at(index * 10),
   sizeBytes: 100,

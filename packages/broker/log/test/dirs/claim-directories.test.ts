@@ -3,8 +3,8 @@ import { type Logger, silentLogger } from '@gregor/base'
 import { claimDirectories, type DirectoryLocks, memoryFileSystem } from '../../src/index.ts'
 
 /**
- * Fake locks that record calls. `trouble` maps directories to errors. `held` lists the files that another process has
- * locked.
+ * Creates fake locks that record their calls. `trouble` maps directories to errors. `held` lists the files that another
+ * process has locked.
  */
 function locksWith({ trouble = {}, held = [] }: { trouble?: Record<string, Error>; held?: string[] } = {}) {
   const taken = new Set<string>()

@@ -12,7 +12,7 @@ test('a hanging log dir cannot occupy all file system threads', async () => {
   const dirs = [join(directory, 'hangs'), join(directory, 'works')] as const
   for (const dir of dirs) await mkdir(dir)
   await writeFile(join(dirs[1], 'file'), 'content')
-  // When a thread opens a pipe for reading, it blocks until the pipe is opened for writing.
+  // A thread that opens a pipe for reading blocks until the pipe is also opened for writing.
   const pipe = join(dirs[0], 'pipe')
   execFileSync('mkfifo', [pipe])
   const files = boundedFiles(nodeFileSystem, logDirFinder(dirs), 2)

@@ -38,7 +38,7 @@ async function lockWithout(...forbidden: readonly ('symlink' | 'link')[]) {
   return { result: String((await once(child.stdout, 'data'))[0]).trim(), kill }
 }
 
-/** Simulates a process in another container, which cannot check the pid in this file. */
+/** Simulates a process in another container, where the pid in this file cannot be checked. */
 const hidePid = (): Promise<void> => rm(join(directory, '.lock'))
 
 test('the lock excludes other processes even without the pid file, and even if only some processes can use symbolic links', async () => {

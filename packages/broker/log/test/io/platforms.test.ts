@@ -8,7 +8,7 @@ import { diskSpace } from '../../src/io/disk-space.ts'
 const directory = mkdtempSync(join(tmpdir(), 'gregor-platforms-'))
 afterAll(() => rmSync(directory, { recursive: true, force: true }))
 
-/** The counts that Docker Desktop reports for a shared directory. */
+/** Docker Desktop reports these values for a shared directory. */
 const counts = { bsize: 1 << 20, blocks: 1000, bavail: 10 }
 
 test('disk space is counted in fragments, not in transfer blocks', async () => {

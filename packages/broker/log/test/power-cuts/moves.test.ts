@@ -11,7 +11,7 @@ const config = { ...smallLog, 'segment.bytes': 600, 'file.delete.delay.ms': 0 }
 
 const turn = (): Promise<void> => new Promise(setImmediate)
 
-/** The expected state if the power is cut at or after a given operation. */
+/** The expected state if the power fails at or after a given operation. */
 interface Moment {
   readonly after: number
   readonly acknowledged: number
@@ -58,8 +58,8 @@ async function recordMoves(options: Partial<LogManagerOptions>) {
 }
 
 /**
- * Starts from the given disk contents and checks the log. If `isWhole` is set, it also checks that moves leave no files
- * behind. Finally, it restarts.
+ * Opens the log from the given disk contents and checks it. If `isWhole` is set, also checks that moves leave no files
+ * behind. Restarts at the end.
  */
 async function check(
   content: DiskContent,
@@ -82,7 +82,7 @@ async function check(
     await logs.close()
     return log.dir
   }
-  // An interrupted move resumes, and leaves nothing behind.
+  // An interrupted move resumes and leaves no files behind.
   const hasFuture = async (): Promise<boolean> =>
     (await Promise.all(directories.map((dir) => disk.list(dir)))).flat().some((name) => !/^orders-0$|^[^o]/.test(name))
   for (let count = 0; await hasFuture(); count++) {

@@ -6,7 +6,7 @@ import { RecordedLog } from '../support/recorded-log.ts'
 import { value } from '../support/workloads.ts'
 import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 
-/** Number of power cuts in random workloads. 10,000 cuts take a few minutes. */
+/** The number of power failures to simulate in random workloads. Simulating 10,000 takes a few minutes. */
 const CUTS = Number(process.env['CRASH_CUTS'] ?? 150)
 const CUTS_A_SEED = 25
 const FOLDERS = ['/data', '/other']

@@ -198,7 +198,7 @@ describe('a log with transactions', () => {
     expect(await everyResponse(await (await openLogs(disk)).open(orders, config))).toEqual(before)
   })
 
-  // The consistency suite found this with seed 2222. After its second restart, a leader served aborted records as
+  // The consistency suite found this bug with seed 2222. After its second restart, a leader served aborted records as
   // committed.
   test('keeps existing index entries when crash recovery appends to the index', async () => {
     const oneSegment = { ...smallLog, 'index.interval.bytes': 100 }
@@ -209,7 +209,7 @@ describe('a log with transactions', () => {
       write(stopped, 1)
       end(stopped, 1, ABORT)
     }
-    // Closing the log writes a producer snapshot, which implies that the index has all of these entries.
+    // Closing the log writes a producer snapshot. The snapshot implies that the index has all of these entries.
     await logs.close()
     const killed = await (await openLogs(disk)).open(orders, oneSegment)
     write(killed, 2)
@@ -234,7 +234,7 @@ describe('a log with transactions', () => {
     }
     const wanted = await everyResponse(log)
     await logs.close()
-    // Kill the process while one index is missing. The snapshot wrongly implies that all indexes are complete.
+    // Kill the process while one index is missing. The snapshot then wrongly implies that all indexes are complete.
     await (await openLogs(disk)).open(orders, oneSegment)
     const killed = disk.kill()
     await killed.remove(`${directory}/00000000000000000000.timeindex`)

@@ -3,8 +3,8 @@ import { tryPowerCuts } from './power-cuts.ts'
 import { runsOf, type Workloads } from './workloads.ts'
 
 /**
- * Cuts the power after every operation of each workload, and checks that nothing is lost. Each workload runs with and
- * without the journal.
+ * Simulates a power failure after every operation of each workload, and checks that nothing is lost. Each workload runs
+ * with and without the journal.
  */
 export function testEveryCut(workloads: Workloads): void {
   describe('recovers from a power cut after any operation of', () => {

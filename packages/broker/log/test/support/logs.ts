@@ -66,7 +66,7 @@ export function openLogs(
   })
 }
 
-/** Creates a batch with one record per value, all with the test's timestamp. */
+/** Creates a batch with one record per value. All records have the test's timestamp. */
 export function batchOf(
   values: readonly string[],
   batch: Partial<NewBatch> & { readonly timestamp?: number; readonly key?: Buffer } = {}

@@ -26,7 +26,8 @@ import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 const PRODUCERS_MAX = 4
 
 /**
- * The two extreme outcomes of a power cut. One preserves as much data as possible, and the other as little as possible.
+ * The two extreme outcomes of a power failure. One preserves as much data as possible, and the other preserves as
+ * little as possible.
  */
 export const EXTREMES = [
   { bytes: 'lost', names: 'lost' },
@@ -36,16 +37,19 @@ export const EXTREMES = [
   { bytes: 'kept', names: 'lost' }
 ] as const satisfies readonly Fate[]
 
-/** Default number of random outcomes to try for each power cut. */
+/** The default number of random disk states to test for each power failure. */
 const FATES = Number(process.env['CRASH_FATES'] ?? 1)
 
 export interface CutOptions {
-  /** How many random outcomes to try per power cut, besides the extremes. The default is `CRASH_FATES` if set, or 1. */
+  /**
+   * The number of random disk states to test per power failure, in addition to the extreme cases. Defaults to
+   * `CRASH_FATES`, or to 1 if that is not set.
+   */
   readonly fates?: number
-  /** How many nested power cuts to apply during recovery. 0 applies none. */
+  /** The number of nested power failures to simulate during recovery. A value of 0 disables them. */
   readonly depth?: number
   readonly seed?: number
-  /** Cuts the power only when the operation count reaches one of these values. Default: after every operation. */
+  /** The operation counts at which to simulate a power failure. By default, one is simulated after every operation. */
   readonly after?: readonly number[]
 }
 
@@ -56,7 +60,8 @@ export interface CutReport {
 }
 
 /**
- * Cuts the power after each operation of a recording, restarts from each possible disk state, and checks the result.
+ * Simulates a power failure after each recorded operation, restarts from each possible disk state, and checks the
+ * result.
  */
 export async function tryPowerCuts(recording: Recording, options: CutOptions = {}): Promise<CutReport> {
   const model = new DiskModel()
@@ -106,7 +111,10 @@ export function fingerprint(content: DiskContent): string {
   return hash.digest('base64')
 }
 
-/** Caches the records found after each interrupted recovery, so that identical disk states are checked only once. */
+/**
+ * Caches the records that were found after each interrupted recovery, so that identical disk states are checked only
+ * once.
+ */
 type Checked = Map<string, Buffer>
 
 interface Again {
@@ -116,8 +124,8 @@ interface Again {
 }
 
 /**
- * Starts from the disk contents, checks the log and appends to it. For every third power cut, it also shuts down
- * cleanly and restarts. Resolves with the records that it found.
+ * Opens the log from the given disk contents, checks it and appends to it. For every third power failure, also shuts
+ * down cleanly and restarts. Resolves with the records that were in the log.
  */
 async function checkStart(
   content: DiskContent,
@@ -143,7 +151,7 @@ async function checkStart(
   return found
 }
 
-/** Cuts the power at a random operation during recovery. The result must pass the same checks. */
+/** Simulates a power failure at a random operation during recovery. The result must pass the same checks. */
 async function checkCutRecovery(
   content: DiskContent,
   expected: Expected,
@@ -172,7 +180,7 @@ async function checkCutRecovery(
 }
 
 /**
- * Like `checkStart`, but caches the result. The depth and the seed identify the power cut, which determines the
+ * Like `checkStart`, but caches the result. The depth and the seed identify the power failure, which determines the
  * expected state. The only exception is that a completed recovery makes more records durable.
  */
 async function checkOnce(
@@ -188,7 +196,7 @@ async function checkOnce(
   return found
 }
 
-/** Cuts the power at every operation during the recovery of a recording. Resolves with the number of operations. */
+/** Simulates a power failure after each file operation of a recovery. Resolves with the number of operations. */
 export async function tryEveryRecoveryCut(recording: Recording): Promise<number> {
   const model = new DiskModel()
   for (const operation of recording.operations) model.apply(operation)
@@ -206,7 +214,7 @@ export async function tryEveryRecoveryCut(recording: Recording): Promise<number>
   return disk.operations.length - before
 }
 
-/** With `surveyed`, the directory is prefetched as it would be if there were many logs. */
+/** If `surveyed` is set, the directory is prefetched, as it would be on a broker with many logs. */
 async function start(
   fileSystem: FileSystem,
   { config, options }: Recording,
@@ -365,8 +373,8 @@ function checkProducers(log: PartitionLog, batches: readonly Buffer[]): void {
 }
 
 /**
- * Checks that a read at any offset finds its batch, and that a read_committed reader gets exactly the aborted
- * transactions.
+ * Checks that a read at any offset returns the right batch. Also checks that a read_committed reader gets the exact
+ * list of aborted transactions.
  */
 async function checkReads(log: PartitionLog, batches: readonly Buffer[]): Promise<void> {
   const upTo = log.logEndOffset
@@ -440,7 +448,7 @@ function describeFailure(
   ].join('\n')
 }
 
-/** Picks `count` random points at which to cut the power. Returns them as operation counts in ascending order. */
+/** Picks `count` random points for a power failure. Returns them as operation counts in ascending order. */
 export function randomCuts(random: Random, operations: number, count: number): number[] {
   return Array.from({ length: count }, () => 1 + random.int(operations)).sort((a, b) => a - b)
 }

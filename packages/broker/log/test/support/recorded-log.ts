@@ -12,12 +12,12 @@ import { at, epoch, openLogs, orders, smallLog } from './logs.ts'
 import { type RecordingDisk, recordingDisk } from './recording-disk.ts'
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
 
-/** The state that recovery must find after a power cut at a given moment. */
+/** The state that recovery must restore if the power fails at a given moment. */
 export interface Expected {
   /** The stamped batches in order, excluding those that have been truncated. */
   readonly batches: readonly Buffer[]
   readonly flushedOffset: number
-  /** The lower and upper bound for the log start offset. */
+  /** The lower and upper bounds for the log start offset. */
   readonly startOffsets: readonly [number, number]
   /** Set during a truncation or reset. Records at or above this offset may be gone. */
   readonly cuttingTo: number | undefined
@@ -35,7 +35,7 @@ export interface Recording {
   readonly options: Partial<LogManagerOptions>
 }
 
-/** A log on a recording disk, for use by tests. It tracks which data a crash is allowed to lose. */
+/** A test log on a disk that records every operation. The class tracks which data may be lost in a crash. */
 export class RecordedLog {
   readonly time = new ManualTime()
   readonly #disk: RecordingDisk
@@ -68,7 +68,7 @@ export class RecordedLog {
   ): Promise<RecordedLog> {
     const { interleave, ...others } = options
     const recorded = new RecordedLog(config, others, interleave)
-    // The broker treats an empty log dir as lost.
+    // The broker would treat an empty log dir as lost.
     for (const dir of options.directories ?? []) {
       await recorded.#disk.makeDirectory(dir)
       await recorded.#disk.replaceFile(`${dir}/meta.properties`, 'version=1')
@@ -222,7 +222,7 @@ export class RecordedLog {
     this.#manager = await openLogs(this.#disk, { ...this.#options, time: this.time })
     this.log = await this.#manager.open(orders, this.#config)
     this.log.onProgress(({ flushedOffset }) => {
-      // During a truncation, the truncation itself updates the expected state.
+      // While a truncation is running, it is responsible for updating the expected state.
       if (this.#expected.cuttingTo === undefined) this.#expect({ flushedOffset })
     })
     this.#expect({})

@@ -3,7 +3,7 @@ import { type FileHandle, type FileSystem, invariant, type OpenMode, type Random
 import { syncAfterWrites } from '../../src/files/wrap-files.ts'
 import { type MemoryFileSystem, memoryFileSystem } from '../../src/index.ts'
 
-/** The unit in which a disk keeps or loses unsynced data. */
+/** The size of a sector. After a power failure, each unsynced sector is either kept or lost as a whole. */
 const SECTOR_BYTES = 512
 const ROOT = 0
 
@@ -28,10 +28,10 @@ export type DiskOperation =
 type Kind = 'file' | 'folder'
 
 /**
- * Specifies which unsynced changes survive a power cut. Data can survive fully or not at all. Alternatively, any subset
- * of its sectors can survive, with the last sector torn. A file can also keep its new size but contain zeros instead of
- * the new data. Any subset of the directory changes (creations, renames and removals) can survive, including all or
- * none.
+ * Specifies which unsynced changes survive a power failure. Data can survive fully or not at all. Alternatively, any
+ * subset of its sectors can survive, with the last sector torn. A file can also keep its new size but contain zeros
+ * instead of the new data. Any subset of the directory changes (creations, renames and removals) can survive, including
+ * all or none.
  */
 export interface Fate {
   readonly bytes: 'lost' | 'kept' | 'zeros' | Random
@@ -57,7 +57,7 @@ interface Folder {
 
 type NameChange = Extract<DiskOperation, { readonly kind: 'create' | 'rename' | 'remove' }>
 
-/** Models the state of a disk after a series of operations, and the states that a power cut could leave. */
+/** Models the state of a disk after a series of operations, as well as its possible states after a power failure. */
 export class DiskModel {
   readonly nodes: (File | Folder)[] = [emptyFolder()]
 
@@ -100,14 +100,14 @@ export class DiskModel {
   }
 }
 
-/** A simulated disk that records every operation. A test can later simulate a power cut after any operation. */
+/** A simulated disk that records every operation. A test can later simulate a power failure after any operation. */
 export interface RecordingDisk extends FileSystem {
   readonly operations: readonly DiskOperation[]
 }
 
 /**
- * Creates a disk that is empty or durably holds `content`. If `content` is given, the recording starts with the
- * operations that wrote it. With `random`, concurrent operations are reordered.
+ * Creates a disk that is either empty or durably holds `content`. If `content` is given, the recording starts with the
+ * operations that wrote it. If `random` is given, concurrent operations are reordered.
  */
 export function recordingDisk(
   options: { readonly content?: DiskContent; readonly random?: Random } = {}

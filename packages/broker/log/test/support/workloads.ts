@@ -1,7 +1,7 @@
 import { ControlRecordType } from '@gregor/protocol'
 import { RecordedLog } from './recorded-log.ts'
 
-/** Many values share a few keys. */
+/** Generates many values for only a few keys. */
 export const value = (index: number): string => `key${index % 5}=value ${index}`
 
 async function fill(recorded: RecordedLog, batches: number): Promise<void> {
@@ -180,7 +180,7 @@ export const compactions = {
   }
 } satisfies Workloads
 
-/** Sends every eligible flush through a journal whose files fill up quickly. */
+/** These settings send every eligible flush through the journal and make the journal files fill up quickly. */
 const journaling = { 'log.journal.partitions.min': 1, 'log.journal.file.bytes': 700 }
 
 export interface Run {

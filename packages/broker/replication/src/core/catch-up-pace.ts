@@ -1,10 +1,10 @@
-/** The initial rate and the minimum rate. The minimum ensures that catch-up progresses under any producer load. */
+/** The initial rate and the minimum rate. The minimum ensures that catch-up makes progress under any producer load. */
 const INITIAL_RATE = 32 * 1024 * 1024
 const RATE_MIN = 2 * 1024 * 1024
 
 /**
- * The rate at which records are sent to followers that are catching up. The rate is halved while produce latency is
- * more than twice its usual value. Otherwise it grows by 10 %, up to `bytesPerSecondMax`.
+ * The rate at which records are sent to followers that are catching up. The rate is halved whenever produce latency is
+ * more than twice its usual value. Otherwise, it grows by 10%, up to `bytesPerSecondMax`.
  */
 export class CatchUpPace {
   bytesPerSecondMax: number
@@ -23,10 +23,10 @@ export class CatchUpPace {
     return this.#wanted <= RATE_MIN
   }
 
-  /** Call this once a second with the bytes sent in that second. */
+  /** Call this once per second with the number of bytes that were sent in that second. */
   adjust(isSlow: boolean, sentBytes: number): void {
-    // Start from the actual rate. If that rate is below the limit, there is no reason to raise the limit, and halving
-    // the limit might have no effect.
+    // Base the new limit on the actual rate. If that rate is below the current limit, raising the limit is pointless,
+    // and halving it might have no effect.
     const used = Math.min(this.bytesPerSecond, Math.max(sentBytes, RATE_MIN))
     if (isSlow) this.#wanted = Math.max(RATE_MIN, used / 2)
     else if (sentBytes > this.bytesPerSecond / 2) this.#wanted = Math.max(this.#wanted, this.bytesPerSecond * 1.1)

@@ -2,15 +2,15 @@
 const TICK_MS = 10
 
 /**
- * Tracks the deadlines of many waiters, most of which finish early. A waiter is added or removed in O(1), and a single
- * timer serves all of them. Waiters with the same tick share a bucket. The few buckets are ordered by a heap.
+ * Tracks the deadlines of many waiters, most of which finish early. Adding or removing a waiter takes O(1) time. A
+ * single timer serves all waiters. Waiters with the same tick share a bucket, and a heap orders the few buckets.
  */
 export class DeadlineWheel<Wait> {
   readonly #buckets = new Map<number, Set<Wait>>()
   /** A min-heap of the ticks that have a bucket or used to have one. */
   readonly #ticks: number[] = []
 
-  /** Returns a ticket that can be passed to `remove`. */
+  /** Returns a handle that can be passed to `remove`. */
   add(wait: Wait, deadlineMs: number): number {
     const tick = Math.ceil(deadlineMs / TICK_MS)
     const bucket = this.#buckets.get(tick)

@@ -21,9 +21,9 @@ export type FollowVerdict =
   | { readonly kind: 'reset'; readonly startOffset: Offset }
 
 /**
- * Compares a follower's log with the leader's log by leader epoch. The high watermark is not used. Each log has an end
- * offset for the largest epoch that both logs contain. The logs agree up to the smaller of these offsets (KIP-101,
- * KIP-279). (P11, B12-B16)
+ * Compares a follower's log with the leader's log by leader epoch. The high watermark is not used. The function finds
+ * the largest epoch that both logs contain, and the end offset of that epoch in each log. The logs agree up to the
+ * smaller of the two offsets (KIP-101, KIP-279). (P11, B12-B16)
  */
 export function compareLogs(leader: EpochHistory, follower: FollowerEnd): FollowVerdict {
   const { logStartOffset, logEndOffset } = leader
@@ -71,9 +71,9 @@ export function truncationPoint(
   const shared = known === undefined ? own.logStartOffset : Math.min(known.endOffset, endOffset)
   const offset = Offset(Math.min(shared, own.logEndOffset))
   if (offset > own.logStartOffset && offset >= own.localStartOffset) return { kind: 'truncate', offset }
-  // The follower's log would become empty, so it restarts at the leader's log start offset (B16). The exception is when
-  // the logs diverge exactly at the follower's own start offset. In that case the follower had all committed records
-  // and deleted them. Lowering its end offset would look like data loss if the follower later became leader.
+  // The follower's log would become empty, so the follower restarts at the leader's log start offset (B16). There is
+  // one exception: if the logs diverge exactly at the follower's own start offset, the follower had all committed
+  // records and has deleted them. Lowering its end offset would look like data loss if it later became the leader.
   const hadAll = known !== undefined && offset === own.logStartOffset && offset > leader.logStartOffset
   return { kind: 'reset', offset: hadAll ? offset : leader.logStartOffset }
 }

@@ -2,13 +2,16 @@ import type { BrokerId } from '@gregor/base'
 
 /** A follower counts as lost when its last confirmation is this old and `RECONNECT_MS` has also passed. */
 const LOST_MS = 2000
-/** How long a follower is given to open a new stream, in case the leader itself was paused. */
+/** How long a follower has to open a new stream. This allows for the case in which the leader itself was paused. */
 const RECONNECT_MS = 500
 
 export interface ContactEnd {
   /** When the follower last confirmed on this stream that it is receiving messages. Undefined if it never has. */
   readonly confirmedMs: number | undefined
-  /** 'reset': the connection broke, as when a process dies. 'silence': it timed out. 'closed': one side ended it. */
+  /**
+   * 'reset': the connection broke, for example because the process died. 'silence': the connection timed out. 'closed':
+   * one side closed the connection.
+   */
   readonly cause: 'reset' | 'silence' | 'closed'
   readonly nowMs: number
 }
@@ -19,14 +22,14 @@ interface Loss {
   readonly isCut: boolean
 }
 
-/** Scales the timeouts that start when a stream ends. Without scaling, they already tolerate a peer at half speed. */
+/** Scales the timeouts that start when a stream ends. Unscaled, they already tolerate a peer that is twice as slow. */
 export function graceFactor(slowness: number): number {
   return Math.max(1, slowness / 2)
 }
 
 /**
- * Tracks which followers can exchange messages with this broker in both directions. An open stream is no proof of
- * contact: if only the leader's messages are lost, the follower keeps opening new streams.
+ * Tracks which followers can exchange messages with this broker in both directions. An open stream does not prove that
+ * they can. If only the leader's messages are lost, the follower keeps opening new streams.
  */
 export class FollowerContacts {
   readonly #connected = new Set<BrokerId>()
@@ -63,7 +66,7 @@ export class FollowerContacts {
     return nowMs - Math.max(confirmedMs, expectedMs) >= LOST_MS * factor && nowMs - endedMs >= RECONNECT_MS * factor
   }
 
-  /** Whether messages to or from the follower were lost. Resets do not count, because they suggest a dead process. */
+  /** Whether messages to or from the follower were lost. A connection reset is ignored, as it suggests a crash. */
   isCut(follower: BrokerId): boolean {
     return this.#losses.get(follower)?.isCut === true
   }

@@ -6,9 +6,9 @@ interface EndMark {
   readonly atMs: number
 }
 
-/** The follower has not reported an offset in this leader epoch. */
+/** The placeholder for a follower that has not reported an offset in this leader epoch. */
 const UNKNOWN_OFFSET = Offset(-1)
-/** Marks a follower whose version does not report its log start offset. DeleteRecords does not wait for it. */
+/** Used if the follower's version does not report its log start offset. DeleteRecords does not wait for it. */
 const NEVER_REPORTED = Offset(Number.MAX_SAFE_INTEGER)
 
 /**
@@ -38,7 +38,7 @@ export class FollowerProgress {
   #caughtUpMs: number
   /**
    * The leader's log end offset at time `atMs`. A follower that reaches this offset counts as caught up as of `atMs`.
-   * Only one mark is kept, so the leader may notice this up to one round late.
+   * Only one such sample is kept, so the leader may notice up to one round late that the follower has caught up.
    */
   #mark: EndMark
 
@@ -112,7 +112,7 @@ export class FollowerProgress {
     return this.#joinWait?.isActive === true
   }
 
-  /** True if the follower has all records, or if it was caught up within `lagTimeMaxMs` and can catch up again. */
+  /** True if the follower has all records, or if it was caught up in the last `lagTimeMaxMs` and can catch up again. */
   isCaughtUp(logEndOffset: Offset, nowMs: number, lagTimeMaxMs: number): boolean {
     return this.flushedOffset >= logEndOffset || (!this.lacksRoom && nowMs - this.#caughtUpMs <= lagTimeMaxMs)
   }

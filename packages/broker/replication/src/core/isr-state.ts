@@ -6,7 +6,7 @@ export interface IsrProposal {
   readonly kind: 'shrink' | 'expand'
   readonly isr: readonly BrokerId[]
   readonly members: readonly IsrMember[]
-  /** The partition epoch on which the change is based. The controller rejects the change for any other epoch. */
+  /** The partition epoch on which the change is based. The controller rejects the change if its own epoch differs. */
   readonly basePartitionEpoch: PartitionEpoch
 }
 
@@ -25,7 +25,7 @@ interface IsrMetadata {
 /**
  * The ISR of one partition, both as committed by the controller and as proposed by the leader. At most one proposal is
  * in flight. A proposal stays pending until it is decided, either by the controller's response or by metadata with a
- * newer partition epoch. An error with an unknown outcome leaves the proposal pending.
+ * newer partition epoch. If an error leaves the outcome unknown, the proposal stays pending.
  *
  * Invariant (P6): the controller's ISR is a subset of `maximal`.
  */
@@ -61,7 +61,7 @@ export class IsrState {
     return more.length === 0 ? this.#current : [...this.#current, ...more]
   }
 
-  /** Whether a broker is in the ISR or may have been added by a pending proposal. */
+  /** Whether a broker is in the ISR, or would be if a pending proposal has been applied. */
   includes(broker: BrokerId): boolean {
     return this.#current.includes(broker) || this.#proposal?.isr.includes(broker) === true
   }
@@ -94,7 +94,7 @@ export class IsrState {
       this.#settle({ isr: outcome.isr, replicas: this.#everyone(), partitionEpoch: outcome.partitionEpoch }, nowMs)
       return 'applied'
     }
-    // The rejection was based on a different partition epoch, so either this broker or the controller is out of date.
+    // The controller saw a different partition epoch, so either this broker or the controller is out of date.
     if (outcome.partitionEpoch !== this.#partitionEpoch) return 'undecided'
     this.#proposal = undefined
     return 'refused'

@@ -4,7 +4,7 @@ const CLOSE_MS = 1000
 const UNAIDED_MS = 3000
 /** Extra time to account for the delay before records are pushed. */
 const SLACK_MS = 20
-/** After a follower fails to catch up in time, the leader will not delay writes for it again for this long. */
+/** If a follower fails to catch up in time, the leader waits this long before it delays writes for it again. */
 const RETRY_MS = 5000
 
 export interface FollowerLag {
@@ -17,8 +17,8 @@ export interface FollowerLag {
 }
 
 /**
- * Decides when the high watermark waits for a follower outside the ISR. Under steady load, a follower that is slower
- * than the in-sync replicas is always behind the high watermark, so it could never join without this wait.
+ * Decides when the high watermark must wait for a follower outside the ISR. Under steady load, a follower that is
+ * slower than the in-sync replicas is always behind the high watermark. Without this wait, it could never join the ISR.
  */
 export class JoinWait {
   #closeSinceMs: number | undefined
@@ -29,11 +29,12 @@ export class JoinWait {
     return this.#untilMs !== undefined
   }
 
-  /** Starts waiting for the follower if it cannot reduce its lag on its own. Returns whether a wait started. */
+  /** Starts waiting for the follower if it cannot catch up on its own. Returns whether a wait started. */
   begin({ lagMs, pushMs, waitMsMax, nowMs }: FollowerLag): boolean {
     if (this.isActive) return false
     this.#closeSinceMs = lagMs <= CLOSE_MS ? (this.#closeSinceMs ?? nowMs) : undefined
-    // Even without a backlog, a new record needs two pushes to arrive: the one already in flight and the next one.
+    // Even without a backlog, a new record can take as long as two pushes to arrive. It has to wait for the push in
+    // flight and is sent with the next one.
     const hasNoBacklog = lagMs <= 2 * pushMs + SLACK_MS
     const staysClose = nowMs - (this.#closeSinceMs ?? nowMs) >= UNAIDED_MS
     if (nowMs < this.#notBeforeMs || lagMs > waitMsMax || !(hasNoBacklog || staysClose)) return false

@@ -11,7 +11,7 @@ export interface Leadership {
   readonly partitionEpoch: PartitionEpoch
   readonly replicas: readonly BrokerId[]
   readonly isr: readonly BrokerId[]
-  /** The replication factor, which caps `min.insync.replicas`. A reassignment makes `replicas` longer than this. */
+  /** The replication factor, which caps `min.insync.replicas`. During a reassignment, `replicas` can be longer. */
   readonly requiredReplicas?: number
 }
 
@@ -101,9 +101,9 @@ export class LeaderState {
   }
 
   /**
-   * Returns the offset that all members of the maximal ISR have flushed, including this broker. Returns undefined if a
-   * member has not reported yet or too few replicas are in sync. The high watermark must not advance in either case.
-   * The second rule makes it safe to elect an eligible leader replica from outside the ISR (KIP-966).
+   * Returns the offset up to which all members of the maximal ISR, including this broker, have flushed. Returns
+   * undefined if a member has not reported yet or if too few replicas are in sync. The high watermark must not advance
+   * in either case. The second rule makes it safe to elect an eligible leader replica from outside the ISR (KIP-966).
    */
   committedEnd(ownFlushedOffset: Offset, minInsyncReplicas: number): Offset | undefined {
     if (this.isUnderMinIsr(minInsyncReplicas)) return undefined
@@ -112,7 +112,7 @@ export class LeaderState {
     return end < 0 ? undefined : end
   }
 
-  /** Returns the lowest log start offset among active replicas. Inactive replicas adopt it before they rejoin. */
+  /** Returns the lowest log start offset of any active replica. The other replicas adopt it before they rejoin. */
   lowWatermark(ownStartOffset: Offset, brokers: BrokerDirectory): Offset {
     let low = ownStartOffset
     for (const [broker, { logStartOffset }] of this.#followers) {
@@ -195,7 +195,7 @@ export class LeaderState {
     return this.#propose('shrink', staying, this.#membersOf(staying, brokers, self))
   }
 
-  /** Whether the leader has lost contact with all in-sync followers, and they could accept writes on their own. */
+  /** Whether the leader has lost contact with all in-sync followers, and they could accept writes without it. */
   isOutnumbered(lost: readonly BrokerId[], minInsyncReplicas: number): boolean {
     const needed = this.neededInSync(minInsyncReplicas)
     return needed > 1 && lost.length >= needed && lost.length === this.isr.current.length - 1
@@ -211,7 +211,7 @@ export class LeaderState {
     return true
   }
 
-  /** Stops waiting for followers that did not catch up in time. Returns whether any follower is still awaited. */
+  /** Stops waiting for followers that did not catch up in time. Returns true if the leader still waits for others. */
   expireJoins(nowMs: number): boolean {
     for (const follower of this.#gating) if (follower.isJoining) follower.joinWait.expire(nowMs)
     this.#gate()
@@ -222,7 +222,7 @@ export class LeaderState {
     return this.isr.includes(broker) || this.#followers.get(broker)?.isJoining === true
   }
 
-  /** Returns the current ISR in the form used in requests to the controller. */
+  /** Returns the current ISR in the format that requests to the controller use. */
   members(brokers: BrokerDirectory, self: IsrMember): readonly IsrMember[] {
     return this.#membersOf(this.isr.current, brokers, self)
   }
@@ -241,8 +241,8 @@ export class LeaderState {
 
   /**
    * Returns the ISR to request when this broker hands over leadership because of low disk space. This is normally the
-   * current ISR. If the disk is too full for this broker even to follow, the broker is left out, provided that enough
-   * other replicas are in sync.
+   * current ISR. If the disk is so full that this broker cannot even be a follower, the broker is left out, provided
+   * that enough other replicas are in sync.
    */
   successors(
     room: DiskSpaceState,
@@ -278,7 +278,7 @@ export class LeaderState {
     )
   }
 
-  /** Uses the epoch that each broker reported to this leader, falling back to the metadata. (KIP-903, B21) */
+  /** Uses the epoch that each broker reported to this leader, or else the one in the metadata. (KIP-903, B21) */
   #membersOf(wanted: readonly BrokerId[], brokers: BrokerDirectory, self: IsrMember): readonly IsrMember[] {
     return wanted.map((brokerId) => {
       if (brokerId === this.#self) return self
@@ -298,7 +298,8 @@ export class LeaderState {
     for (const broker of this.#followers.keys()) if (!this.#replicas.includes(broker)) this.#followers.delete(broker)
     for (const broker of this.#replicas) {
       if (broker === this.#self || this.#followers.has(broker)) continue
-      // An ISR member gets a grace period for its first report. Other followers have to catch up first.
+      // An ISR member gets a grace period before it must report for the first time. Other followers have to catch up
+      // first.
       const caughtUpMs = this.isr.current.includes(broker) ? nowMs : Number.NEGATIVE_INFINITY
       this.#followers.set(broker, new FollowerProgress({ caughtUpMs, logEndOffset, nowMs }))
     }

@@ -6,7 +6,7 @@ export function isAdding(move: Reassignment | undefined, broker: BrokerId): bool
   return move !== undefined && addingReplicas(move).includes(broker)
 }
 
-/** Whether the ISR is smaller than the replica set. Replicas that a reassignment is adding do not count. */
+/** Whether the ISR is smaller than the replica set. Replicas that are being added by a reassignment do not count. */
 export function isUnderReplicated({ isr, replicas }: LeaderState, move: Reassignment | undefined): boolean {
   return isr.current.length < (move?.original ?? replicas).length
 }

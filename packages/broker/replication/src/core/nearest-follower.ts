@@ -2,9 +2,9 @@ import type { BrokerId, Offset } from '@gregor/base'
 import type { LeaderState } from './leader-state.ts'
 
 /**
- * Returns the follower that a consumer should fetch from: the most up-to-date follower near the consumer (KIP-392).
- * Returns undefined if no such follower has the offset. Only ISR members are considered, because a consumer on an
- * out-of-sync replica would fall behind and never switch away.
+ * Returns the follower that a consumer should fetch from, which is the most up-to-date follower near the consumer
+ * (KIP-392). Returns undefined if no such follower has the offset. Only ISR members are considered, because a consumer
+ * on an out-of-sync replica would fall behind and never switch away.
  */
 export function nearestFollower(
   leader: LeaderState,

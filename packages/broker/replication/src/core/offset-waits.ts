@@ -6,7 +6,7 @@ export interface OffsetWait {
   readonly over: boolean
   reached(): void
   lost(): void
-  /** Called when the position stalls indefinitely. The wait may end if another broker can serve the request better. */
+  /** Called when the position stops advancing. The wait may end if another broker can serve the request better. */
   stalled?(): void
 }
 
@@ -15,10 +15,10 @@ interface Item {
   readonly wait: OffsetWait
 }
 
-/** Waiters that finished early are purged if there are at least this many and they fill over half of the queue. */
+/** Waiters that finished early are purged once there are at least this many and they make up over half of the queue. */
 const SWEEP_MIN = 64
 
-/** The waiters of one partition. They are ordered by offset, so `advance` touches only those that it completes. */
+/** The waiters of one partition. They are ordered by offset, so `advance` visits only the waiters that it completes. */
 export class OffsetWaits {
   #items: Item[] = []
   #head = 0
@@ -53,7 +53,7 @@ export class OffsetWaits {
     for (const { wait } of lost) if (!wait.over) wait.lost()
   }
 
-  /** Called when the position has stalled indefinitely. Gives each waiter a chance to finish early. */
+  /** Called when the position may not advance for an indefinite time. Gives each waiter a chance to finish early. */
   stall(): void {
     for (const { wait } of this.#items.slice(this.#head)) if (!wait.over) wait.stalled?.()
   }

@@ -31,7 +31,7 @@ export type PartitionRole = NoState | LeaderState | FollowerState | OfflineState
 export type RoleChange =
   /** The metadata is stale, or does not affect this broker. */
   | 'unchanged'
-  /** The leader's ISR or replicas changed within its epoch. */
+  /** The ISR or the replica list changed within the leader's current epoch. */
   | 'isr'
   | 'become leader'
   | 'become follower'

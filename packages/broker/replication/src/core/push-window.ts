@@ -1,16 +1,16 @@
 import { type Lease, type Offset, POOLED_BYTES_MAX } from '@gregor/base'
 
-/** Bytes in flight to a follower, up to `endOffset`. */
+/** A range of bytes that is in flight to a follower and ends at `endOffset`. */
 interface Sent {
   readonly endOffset: Offset
   bytes: number
   readonly catchUp: boolean
   readonly atMs: number
-  /** The lease is released when the push is acknowledged, because the connection has then finished with the records. */
+  /** The lease is released when the push is acknowledged, since the connection no longer needs the records. */
   lease: Lease | undefined
 }
 
-/** Bytes in flight: the total, and how many of them are catch-up traffic. */
+/** The total number of bytes in flight, and the portion that is catch-up traffic. */
 export interface WindowBytes {
   readonly total: number
   readonly catchUp: number
@@ -40,7 +40,7 @@ export class PushWindow {
   }
 
   sent(endOffset: Offset, bytes: number, catchUp: boolean, atMs: number, lease?: Lease): void {
-    // Releasing a buffer that is too large for the pool has no benefit, so do not hold on to its lease.
+    // A buffer that is too large for the pool cannot be reused, so there is no need to keep its lease.
     const isPooled = lease !== undefined && lease.bytes.length <= POOLED_BYTES_MAX
     this.#sent.push({ endOffset, bytes, catchUp, atMs, lease: isPooled ? lease : undefined })
     this.#total += bytes
@@ -60,7 +60,7 @@ export class PushWindow {
     return { total: before.total - this.#total, catchUp: before.catchUp - this.#catchUp }
   }
 
-  /** Stops counting pushes sent before `beforeMs`, even though they are still in flight. Returns the bytes freed. */
+  /** Stops counting the in-flight pushes that were sent before `beforeMs`. Returns the number of bytes freed. */
   discount(beforeMs: number): WindowBytes {
     const before = this.bytes
     for (let at = this.#head; at < this.#sent.length && this.#sent[at]!.atMs < beforeMs; at++) {
@@ -68,13 +68,13 @@ export class PushWindow {
       this.#total -= sent.bytes
       if (sent.catchUp) this.#catchUp -= sent.bytes
       sent.bytes = 0
-      // The window no longer limits this push's memory, so leave its buffer to the garbage collector.
+      // This push no longer counts against the window, so leave its buffer to the garbage collector.
       sent.lease = undefined
     }
     return { total: before.total - this.#total, catchUp: before.catchUp - this.#catchUp }
   }
 
-  /** Frees the entire window when the session ends. The leases are kept, since the connection may still be sending. */
+  /** Frees the window when the session ends. The leases are not released, as the connection may still be sending. */
   clear(): WindowBytes {
     const freed = this.bytes
     this.#sent = []

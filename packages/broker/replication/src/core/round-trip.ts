@@ -1,9 +1,9 @@
 /** The length of a measurement period. The estimate is the shortest round trip in the current or previous period. */
 const PERIOD_MS = 1500
-/** Under load, queueing can delay all messages in a period by this much. */
+/** Under load, queueing can delay every message in a sampling period by this much. */
 const QUEUEING_MS = 20
 
-/** Estimates the network round-trip time to a peer from samples that also include queueing time. */
+/** Estimates the network round-trip time to a peer. The samples also include time spent in queues. */
 export class RoundTrip {
   #shortestMs = Infinity
   #currentMs = Infinity
@@ -20,7 +20,7 @@ export class RoundTrip {
     this.#shortestMs = Math.min(this.#shortestMs, this.#currentMs)
   }
 
-  /** The shortest sample so far, or 0 if there is none. The value rises only if the route has clearly become slower. */
+  /** The shortest round trip so far, or 0 if there is none. It rises only if the network has clearly slowed down. */
   get ms(): number {
     if (this.#shortestMs === Infinity) return 0
     const recentMs = Math.min(this.#currentMs, this.#previousMs)

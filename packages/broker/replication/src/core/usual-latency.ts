@@ -1,6 +1,6 @@
-/** The ratio between adjacent buckets, which gives a precision of 10 %. */
+/** The ratio between adjacent histogram buckets. It gives a precision of 10%. */
 const LOG_GROWTH = Math.log(1.2)
-/** Smaller latencies are rounded up to this. */
+/** Latencies below this value are rounded up to it. */
 const LEAST_MS = 0.1
 const BUCKETS = 80
 /** Caps the total weight of the samples, so that new samples can still change the baseline. */
@@ -9,7 +9,10 @@ const WEIGHT_MAX = 20_000
 const WEIGHT_MIN = 100
 /** The fraction of requests that may be slower than usual. */
 const SLOW_SHARE = 0.01
-/** Unused allowance for slow requests carries over for up to this many checks. This absorbs normal spikes. */
+/**
+ * If a check sees fewer slow requests than allowed, the difference carries over for up to this many checks. This
+ * absorbs normal latency spikes.
+ */
 const SPARE_VERDICTS = 10
 
 /** Detects when the 99th percentile of produce latency is more than twice its baseline. */
@@ -28,8 +31,7 @@ export class UsualLatency {
 
   /**
    * Whether produce latency has been more than twice the baseline since the last call. A single slow request is
-   * ignored. The requests are added to the baseline if `learn` is set, or if the baseline does not have enough samples
-   * yet.
+   * ignored. The measured latencies are added to the baseline if `learn` is set or if the baseline needs more samples.
    */
   judge({ learn }: { readonly learn: boolean }): boolean {
     const isKnown = this.#weight >= WEIGHT_MIN
@@ -75,7 +77,7 @@ export class UsualLatency {
   }
 }
 
-/** The first bucket whose value is not below the latency. */
+/** Returns the first bucket whose value is at least the given latency. */
 function bucketOf(latencyMs: number): number {
   if (!(latencyMs > LEAST_MS)) return 0
   return Math.min(BUCKETS - 1, Math.ceil(Math.log(latencyMs / LEAST_MS) / LOG_GROWTH - 1e-9))

@@ -28,7 +28,7 @@ export interface FollowerStreamHost {
 /** Maximum number of follow requests per message. */
 const FOLLOWS_PER_MESSAGE_MAX = 1000
 
-/** The stream to one leader. All of that leader's partitions share it. It is reopened as long as one needs it. */
+/** The stream to one leader, shared by all of its partitions. It is reopened as long as a partition needs it. */
 export class FollowerStream {
   readonly leader: BrokerId
   readonly #host: FollowerStreamHost
@@ -47,7 +47,7 @@ export class FollowerStream {
   #mustSendBrokerEpoch = false
   /** The leader's clock minus the local clock, as of the leader's last message. Undefined after the echo is sent. */
   #leaderClockOffsetMs: number | undefined
-  /** The first echo is sent immediately, since the leader is waiting for it. Later echoes are piggybacked. */
+  /** The first timestamp is echoed immediately, since the leader is waiting for it. Later echoes are piggybacked. */
   #echoPhase: 'none' | 'due' | 'sent' = 'none'
   #closed = false
 
@@ -249,7 +249,8 @@ export class FollowerStream {
     const { partition } = following
     if (push.resetTo !== undefined) return this.#truncate(following, { kind: 'reset', offset: Offset(push.resetTo) })
     if (push.afterTier !== undefined) {
-      // Wait until the local metadata shows the topic as tiered. Otherwise skipped records would count as deleted.
+      // Wait until the local metadata shows that the topic is tiered. Otherwise, the skipped records would count as
+      // deleted.
       if (!isTiered(partition.settings))
         return this.#fail(following, 'tiered storage is not yet enabled for the topic on this broker')
       return this.#truncate(following, {

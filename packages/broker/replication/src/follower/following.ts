@@ -5,9 +5,12 @@ import type { Partition } from '../partition.ts'
 import { gather, type GatheredParts } from './gather-parts.ts'
 
 /**
- * The state of one partition that this broker follows on one stream. 'wanted': the follow request is yet to be sent.
- * 'following': the leader knows this broker's log end offset. 'truncating': the log is being truncated. 'failed': the
- * request will be retried after a backoff.
+ * The state of one partition that this broker follows on one stream.
+ *
+ * - 'wanted': the follow request has not been sent yet.
+ * - 'following': the leader knows this broker's log end offset.
+ * - 'truncating': the log is being truncated.
+ * - 'failed': the request will be retried after a backoff.
  */
 export class Following {
   readonly handle: number
@@ -55,7 +58,7 @@ export class Following {
     }
   }
 
-  /** Returns the push with all of its records, or undefined while parts are missing. */
+  /** Returns the complete push, or undefined if some of its parts are still missing. */
   whole(push: Push): Result<Push | undefined, string> {
     if (push.part === undefined || push.records === undefined) return ok(push)
     if (push.part.position === 0) this.#gathered = undefined
@@ -85,8 +88,9 @@ export class Following {
 }
 
 /**
- * Returns the latest epoch in the log, even if this broker led that epoch and appended nothing. For such an empty
- * epoch, the leader responds with a truncation point, and the truncation removes the epoch. (B13, B14, KIP-279)
+ * Returns the latest epoch in the log, even if this broker was the leader in that epoch and appended nothing. The
+ * leader responds to such an empty epoch with a truncation point, and the truncation removes the epoch. (B13, B14,
+ * KIP-279)
  */
 function latestEpoch(log: PartitionLog): LeaderEpoch {
   return log.endOffsetForEpoch(EVERY_EPOCH)?.epoch ?? NO_EPOCH

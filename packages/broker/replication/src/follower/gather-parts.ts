@@ -8,7 +8,7 @@ export interface GatheredParts {
   readonly whole: boolean
 }
 
-/** Appends a part to the earlier parts. Returns an error if the parts are not contiguous. */
+/** Appends a part of a push to the parts that were already received. Returns an error if they are not contiguous. */
 export function gather(
   before: GatheredParts | undefined,
   part: Buffer,

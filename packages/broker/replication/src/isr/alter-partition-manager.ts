@@ -30,7 +30,7 @@ export class AlterPartitionManager {
   readonly #queue = new Set<AlterPartitionItem>()
   /** Maps each item that is waiting for a retry to a function that cancels its backoff. */
   readonly #paused = new Map<AlterPartitionItem, () => void>()
-  /** The items for which an earlier attempt got no response. That attempt may still reach the controller. */
+  /** The items that were sent earlier and got no response. The earlier request may still reach the controller. */
   readonly #unanswered = new WeakSet<AlterPartitionItem>()
   readonly #backoffs: Timeouts
   readonly #send: DeferredTask
@@ -67,7 +67,7 @@ export class AlterPartitionManager {
       if (items.length === CHANGES_PER_CALL_MAX) break
       const change = item.change()
       const name = change && `${change.topicId} ${change.partition}`
-      // A call contains at most one change per partition. The next change waits for the result.
+      // A call contains at most one change per partition. A second change has to wait for the result of the first.
       if (name !== undefined && named.has(name)) continue
       this.#queue.delete(item)
       if (change === undefined || name === undefined) continue

@@ -20,14 +20,15 @@ const RETRY_MS_MAX = 10_000
 
 /**
  * Asks the controller to move leadership to another in-sync replica, because this broker's disk is too full to accept
- * produced records. The request is retried while the disk stays full, since another broker may free up space first.
+ * produced records. The request is retried as long as the disk is full, because another broker may free up space before
+ * this one does.
  */
 export class HandOver implements AlterPartitionItem {
   readonly #context: ReplicationContext
   readonly #partition: ShortPartition
   readonly #leader: LeaderState
   #refusals = 0
-  /** True once there will be no more retries of the request. */
+  /** True once the request will no longer be retried. */
   isOver = false
 
   constructor(context: ReplicationContext, partition: ShortPartition, leader: LeaderState) {
@@ -51,7 +52,7 @@ export class HandOver implements AlterPartitionItem {
   answered({ errorCode, leader }: IsrChangeOutcome): number | undefined {
     const { self, logger, limits } = this.#context
     const { name: partition } = this.#partition
-    // A controller that runs an earlier version accepts the request but does not change the leader.
+    // A controller on an older version accepts the request but does not change the leader.
     if (errorCode === ErrorCode.NONE && leader !== self.brokerId) {
       logger.info({ partition, leader }, 'Transferred leadership to another broker because the local disk is full')
       this.isOver = true

@@ -3,12 +3,12 @@ import type { HostedPartitions } from '../hosted-partitions.ts'
 import type { Isolation } from '../types.ts'
 import { hasLostController, isolationOf } from './lost-followers.ts'
 
-/** How long the result of scanning all partitions is cached. */
+/** How long to cache the result of a scan of all partitions. */
 const SEARCH_AGE_MS_MAX = 100
-/** A leader that is cut off says so in every heartbeat. Each report stays valid for this long. */
+/** An isolated leader reports its isolation in every heartbeat. Each report stays valid for this long. */
 const REPORT_AGE_MS_MAX = 1000
 
-/** Detects whether this broker is on the wrong side of a network partition. */
+/** Detects whether a network partition has isolated this broker. */
 export class IsolationWatch {
   readonly #context: ReplicationContext
   readonly #partitions: HostedPartitions
@@ -20,14 +20,14 @@ export class IsolationWatch {
     this.#partitions = partitions
   }
 
-  /** Set if this broker cannot reach the controller and is either an isolated leader or the follower of one. */
+  /** Set if this broker cannot reach the controller and either is an isolated leader or follows one. */
   get current(): Isolation | undefined {
     if (!hasLostController(this.#context)) return undefined
     const isReported = this.#context.clock.monotonicMs() - this.#reportedMs <= REPORT_AGE_MS_MAX
     return isReported ? 'cut-off' : this.asLeader
   }
 
-  /** The most severe isolation state of any partition that this broker leads. */
+  /** The most severe isolation state among the partitions that this broker leads. */
   get asLeader(): Isolation | undefined {
     if (!hasLostController(this.#context)) return undefined
     const atMs = this.#context.clock.monotonicMs()

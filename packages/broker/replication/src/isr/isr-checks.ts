@@ -4,11 +4,11 @@ import type { ReplicationContext } from '../context.ts'
 export interface CheckedIsr {
   readonly hasLaggingFollowers: boolean
   maybeShrinkIsr(): void
-  /** Performs all ISR work that is due: removes followers, adds followers, and ends expired waits. */
+  /** Performs all ISR work that is due. It removes followers, adds followers, and ends the waits that have expired. */
   reviewIsr(): void
 }
 
-/** Runs the scheduled ISR checks for partitions that this broker leads. Lag checks and reviews use separate timers. */
+/** Runs the scheduled ISR checks for the partitions that this broker leads. Lag checks have a separate timer. */
 export class IsrChecks {
   readonly #context: ReplicationContext
   readonly #lagging = new Set<CheckedIsr>()
@@ -28,7 +28,7 @@ export class IsrChecks {
     this.#laggingTimer ??= this.#startLaggingTimer()
   }
 
-  /** Reviews the ISR after a short delay, for example after a rejected change or while writes wait for a follower. */
+  /** Schedules an ISR review soon, for example because a change was rejected or writes are waiting for a follower. */
   checkSoon(partition: CheckedIsr): void {
     if (this.#closed) return
     this.#toReview.add(partition)

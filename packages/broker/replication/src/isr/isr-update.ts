@@ -31,7 +31,7 @@ export class IsrUpdate implements AlterPartitionItem {
     this.#proposal = proposal
   }
 
-  /** Returns undefined once the leadership has ended or the proposal has been decided. */
+  /** Returns undefined once this broker is no longer the leader or the proposal has been decided. */
   change(): IsrChange | undefined {
     const { topicId, index: partition, leader } = this.#partition
     if (leader !== this.#leader || leader.isr.proposal !== this.#proposal) return undefined

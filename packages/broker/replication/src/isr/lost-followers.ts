@@ -4,7 +4,7 @@ import { graceFactor } from '../core/follower-contacts.ts'
 import type { LeaderState } from '../core/leader-state.ts'
 import type { Isolation } from '../types.ts'
 
-/** The controller counts as lost if it does not respond for this long. A controller election takes less time. */
+/** The controller is considered unreachable after this much silence. A controller election takes less time. */
 const CONTROLLER_LOST_MS = 1500
 
 interface MaybeLed {

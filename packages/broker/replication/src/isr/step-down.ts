@@ -5,7 +5,7 @@ import type { ReplicationContext } from '../context.ts'
 import type { LeaderState } from '../core/leader-state.ts'
 import type { AlterPartitionItem } from './alter-partition-manager.ts'
 
-/** The minimum interval between step-downs. If no replica can reach the others, a new leader would not help. */
+/** The minimum interval between step-downs. If all replicas are isolated, a new leader would not help. */
 const INTERVAL_MS = 30_000
 /** Backoff after the controller has rejected the request. */
 const RETRY_MS = 1000
@@ -55,7 +55,7 @@ export class StepDown implements AlterPartitionItem {
   answered({ errorCode, leader }: IsrChangeOutcome, level: 'debug' | 'info'): undefined {
     const { self, logger, clock } = this.#context
     if (errorCode !== ErrorCode.NONE) this.#notBeforeMs = clock.monotonicMs() + RETRY_MS
-    // A controller from the first release accepts the request but does not change the leader.
+    // A controller that runs the first release accepts the request but does not change the leader.
     else if (leader !== self.brokerId) {
       const fields = { partition: this.#partition.name, leader }
       logger[level](fields, 'Resigned leadership because no in-sync follower is connected')

@@ -14,7 +14,7 @@ export type Admission =
   | { readonly kind: 'diverged'; readonly divergence: DivergenceInput }
   | { readonly kind: 'reset' }
 
-/** Decides if a follower in the same leader epoch may replicate, and from which offset (KIP-101, KIP-279, KIP-320). */
+/** Decides whether and from where a follower in the same leader epoch may replicate (KIP-101, KIP-279, KIP-320). */
 export function admit(partition: Partition | undefined, request: FollowPartition, follower: BrokerId): Admission {
   if (partition === undefined) return { kind: 'parked' }
   const { role } = partition.state
@@ -38,7 +38,7 @@ export function admit(partition: Partition | undefined, request: FollowPartition
   }
 }
 
-/** A new replica skips the records in tiered storage (KIP-1023). An in-sync replica is already past them. */
+/** A new replica skips the records in tiered storage (KIP-1023). An in-sync replica has already replicated them. */
 function mayLeaveOut(log: PartitionLog, { logStartOffset, logEndOffset }: FollowPartition): boolean {
   return logEndOffset <= logStartOffset && logEndOffset < (log.tier.copyStartOffset ?? 0)
 }

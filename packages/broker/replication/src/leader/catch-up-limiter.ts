@@ -4,7 +4,7 @@ import { isThrottled } from '../throttle/replication-throttles.ts'
 import type { Throttle } from '../throttle/throttle.ts'
 import type { PushSession } from './push-session.ts'
 
-/** The time to send one chunk at the current rate. Other partitions can send data between chunks. */
+/** The target time for sending one chunk at the current rate. Other partitions can send data between chunks. */
 const PIECE_MS = 10
 const PIECE_BYTES_MIN = 65_536
 
@@ -44,12 +44,13 @@ export class CatchUpLimiter {
       this.#hold(throttle, session)
       return 0
     }
-    // Add the newly produced bytes. Otherwise each round trip would carry less data than producers write in that time.
+    // Add the newly produced bytes. Otherwise, each round trip would carry less data than producers write during that
+    // round trip.
     const freshBytes = throttles.includes(this.#context.throttles.leader) ? 0 : session.freshBytes
     return Math.min(most, freshBytes + Math.max(PIECE_BYTES_MIN, Math.ceil((rate * PIECE_MS) / 1000)))
   }
 
-  /** Reserves bytes that are about to be read. Returns a callback for reporting how many bytes were actually sent. */
+  /** Reserves the bytes that are about to be read. Returns a callback that takes the number of bytes actually sent. */
   reserve(session: PushSession, bytes: number): (sentBytes: number) => void {
     const throttles = this.#throttlesOf(session)
     for (const throttle of throttles) throttle.spend(bytes)

@@ -17,20 +17,23 @@ export interface LeaderStreamHost {
   readonly context: ReplicationContext
   readonly partitions: HostedPartitions
   readonly isolation: IsolationWatch
-  /** Returns the maximum unacknowledged bytes per follower. */
+  /** Returns the maximum number of unacknowledged bytes per follower. */
   readonly windowBytes: () => number
   /** Called with the follower's first message. Returns false if that follower has since re-registered. */
   readonly introduce: (stream: LeaderStream) => boolean
   readonly onEnd: (stream: LeaderStream, end: StreamEnd) => void
 }
 
-/** The leader's end of a follower's stream. It admits partitions and handles acks. A `Pusher` sends the records. */
+/** The leader's end of a follower's stream. It handles follow requests and acks. A `Pusher` sends the records. */
 export class LeaderStream {
   readonly follower: BrokerId
   readonly #host: LeaderStreamHost
   readonly #stream: LeadStream
   readonly #sessions = new Map<number, PushSession>()
-  /** Requests with newer metadata than this broker has, by partition. `#parkedAt` maps handles to partitions. */
+  /**
+   * The follow requests that are waiting for this broker's metadata to catch up, by partition. `#parkedAt` maps handles
+   * to partitions.
+   */
   readonly #parked = new Map<string, FollowPartition>()
   readonly #parkedAt = new Map<number, string>()
   readonly #pusher: Pusher
@@ -101,7 +104,7 @@ export class LeaderStream {
     return this.#pusher.load
   }
 
-  /** Responds to any follow request that was waiting for this broker's role in the partition to change. */
+  /** Responds to a follow request that was waiting for this broker to change its role in the partition. */
   roleChanged(partition: Partition): void {
     const parked = this.#parked.get(keyOf(partition.topicId, partition.index))
     if (parked !== undefined) this.#follow(parked)
@@ -129,7 +132,7 @@ export class LeaderStream {
     for (const acknowledge of message.acknowledge) if (!this.#ended) this.#acknowledge(acknowledge)
   }
 
-  /** Followers that run an earlier version cannot confirm receipt, so any message from them counts as contact. */
+  /** Followers on an older version cannot confirm receipt, so any message from them counts as contact. */
   #noteContact({ echoes, echoMicros }: FollowerMessage): void {
     if (echoes && !this.#echoes) {
       this.#echoes = true
@@ -207,7 +210,7 @@ export class LeaderStream {
     const { handle, session: number, flushedOffset, logStartOffset } = acknowledge
     const session = this.#sessions.get(handle)
     if (session === undefined) return this.#acknowledgeParked(acknowledge)
-    // The acknowledgement belongs to an earlier session or leadership.
+    // The acknowledgement belongs to an earlier session or leader epoch.
     if (session.session !== number) return
     if (flushedOffset > session.nextOffset) {
       const { name } = session.partition
@@ -249,7 +252,10 @@ export class LeaderStream {
     this.#parkedAt.set(request.handle, key)
   }
 
-  /** Updates a parked request, because the follower reports each new flushed offset or start offset only once. */
+  /**
+   * Updates a follow request that is still waiting, because the follower reports each new flushed offset or start
+   * offset only once.
+   */
   #acknowledgeParked({ handle, session, flushedOffset, logStartOffset }: Acknowledge): void {
     const key = this.#parkedAt.get(handle)
     const request = key === undefined ? undefined : this.#parked.get(key)

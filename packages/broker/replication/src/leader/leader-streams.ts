@@ -68,7 +68,7 @@ export class LeaderStreams {
     return Math.floor(Math.min(config['replica.fetch.response.max.bytes'], shareBytes))
   }
 
-  /** Keeps only the newest stream from the latest incarnation, so that acks from older streams are ignored. (B21) */
+  /** Keeps only the newest stream of the follower's latest incarnation, so that stale acks are ignored. (B21) */
   #introduce(newcomer: LeaderStream): boolean {
     const { follower, brokerEpoch } = newcomer
     const registered = this.#ports.context.brokers.epochOf(follower)
@@ -90,7 +90,7 @@ export class LeaderStreams {
     if (this.#byFollower.get(follower) !== stream) return
     this.#byFollower.delete(follower)
     if (this.#closed) return
-    // It may be this broker that is cut off.
+    // This broker may be the one that is isolated.
     this.#ports.context.controller.probe()
     if (end.kind !== 'broken') return
     this.#ports.context.logger.info({ follower, reason: end.message }, 'The stream of a follower broke')

@@ -1,6 +1,6 @@
 import type { PushInput } from '@gregor/rpc'
 
-/** Holds the records of a push that is too large for one message and is therefore sent in parts. */
+/** Holds the records of a push that is sent in parts because it is too large for one message. */
 export class PushParts {
   readonly #records: Buffer
   readonly #onOver: (() => void) | undefined

@@ -11,7 +11,7 @@ export interface SessionOwner {
   dropped(session: PushSession): void
 }
 
-/** Pushes one partition to one follower. Tracks what was sent last and what is still unacknowledged. */
+/** Pushes the records of one partition to one follower. Tracks what was sent last and what is still unacknowledged. */
 export class PushSession implements FollowerSession {
   readonly handle: number
   readonly session: number
@@ -94,7 +94,10 @@ export class PushSession implements FollowerSession {
     this.#lastPushMs = pushMs
   }
 
-  /** Unsent bytes that were produced after the follower fell out of sync. They are unthrottled so it can catch up. */
+  /**
+   * The number of unsent bytes that were produced after the follower fell out of sync. They are not throttled, so that
+   * the follower can catch up.
+   */
   get freshBytes(): number {
     return this.partition.appendedBytes - this.#countedBytes
   }
@@ -103,7 +106,7 @@ export class PushSession implements FollowerSession {
     this.#countedBytes = this.partition.appendedBytes
   }
 
-  /** Returns how many of the sent bytes reduce the follower's backlog. */
+  /** Returns the number of sent bytes that reduce the follower's backlog. */
   countCatchUp(sentBytes: number): number {
     const fresh = Math.min(sentBytes, this.freshBytes)
     this.#countedBytes += fresh

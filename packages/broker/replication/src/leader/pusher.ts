@@ -14,8 +14,8 @@ import { type HeldRead, readBehind } from './read-behind.ts'
 import { restartFollower } from './restart-follower.ts'
 
 /**
- * A push that is unacknowledged for this long stops counting against the window. The follower may have a hung log dir
- * or may be throttling some partitions. Neither must block its other partitions.
+ * A push that stays unacknowledged for this long no longer counts against the window. The follower may have a hung log
+ * dir or may be throttling some partitions. In both cases, its other partitions must not be blocked.
  */
 const OVERDUE_MS = 1000
 
@@ -51,13 +51,14 @@ export interface PusherStream {
 
 /**
  * Decides what to send next to one follower, across all partitions that the follower replicates from this broker. New
- * records are sent first, directly from the buffers in which they were appended. Partitions that catch up from files
- * are throttled and limited to half of the window, so that they never delay in-sync partitions.
+ * records are sent first, directly from the buffers in which they were appended. Partitions that are catching up from
+ * files are throttled and limited to half of the window, so that they never delay in-sync partitions.
  *
- * A push that exceeds `messageBytesMax` is sent in parts, one per event-loop iteration, interleaved with pushes of
- * other partitions. Such a push counts against the window once its first part is sent, but takes at most half of the
- * window. The other half stays free for other partitions, which would otherwise wait until the follower had flushed the
- * entire large push. Invariant: the window fits one large push plus small ones, and two large pushes fill it.
+ * A push that exceeds `messageBytesMax` is sent in parts, one per event-loop iteration, interleaved with the pushes of
+ * other partitions. Such a push counts against the window once its first part is sent, but it takes up at most half of
+ * the window. The other half stays free for other partitions, which would otherwise have to wait until the follower had
+ * flushed the entire large push. Invariant: the window has space for one large push plus small ones, and two large
+ * pushes fill it.
  */
 export class Pusher implements SessionOwner {
   readonly #context: ReplicationContext
@@ -70,9 +71,9 @@ export class Pusher implements SessionOwner {
   readonly #inFlight = new Set<PushSession>()
   /** Sessions that are sending a push in parts. They bypass the window, because parts are not acknowledged. */
   readonly #inParts = new Set<PushSession>()
-  /** Sessions that only have a new high watermark to send. They wait so that it can be piggybacked on records. */
+  /** Sessions that only have a new high watermark to send. They wait for records that can carry the update. */
   readonly #lingering = new Set<PushSession>()
-  /** Sessions that have to wait because their previous push was too recent. */
+  /** Sessions that have to wait because too little time has passed since their previous push. */
   readonly #spaced = new Set<PushSession>()
   readonly #limiter: CatchUpLimiter
   readonly #pump: DeferredTask
@@ -96,7 +97,7 @@ export class Pusher implements SessionOwner {
     })
   }
 
-  /** Delays and batches new records while the follower is busy, since they would wait for its next flush anyway. */
+  /** Holds back new records while the follower is busy, since they would have to wait for its next flush anyway. */
   wake(session: PushSession): void {
     this.#dirty.add(session)
     if (this.#inFlight.size === 0) this.#pump.scheduleNow()
@@ -138,14 +139,14 @@ export class Pusher implements SessionOwner {
     this.wake(session)
   }
 
-  /** Unacknowledged bytes, and partitions whose next records have to be read from files. */
+  /** The number of unacknowledged bytes, and the number of partitions whose next records have to be read from files. */
   get load(): StreamLoad {
     let catchingUp = 0
     for (const { sessions, reads } of this.#catchingUp.values()) catchingUp += sessions.size + reads
     return { windowBytes: this.#windowBytes, catchingUp }
   }
 
-  /** Sends a push without records, preserving its order relative to other pushes. */
+  /** Sends a push that contains no records. It stays in order with the other pushes. */
   say(push: PushInput): void {
     this.#emit(push, 0)
     this.#pump.ask()
@@ -178,7 +179,7 @@ export class Pusher implements SessionOwner {
     if (this.#inParts.size > 0 && this.#stream.writable) this.#pump.ask()
   }
 
-  /** Schedules a check for overdue pushes. Called when the window, or the half that catch-up may use, is full. */
+  /** Schedules a check for overdue pushes. Called when the window is full or catch-up has used up its half. */
   #awaitOverdue(): void {
     if (this.#awaitsOverdue) return
     this.#awaitsOverdue = true
@@ -214,8 +215,8 @@ export class Pusher implements SessionOwner {
   }
 
   /**
-   * Whether a session with pushes in flight has to wait. Pushes to a distant follower are spread over the round trip,
-   * because sending them in a burst would leave later records waiting for the first acknowledgement.
+   * Whether a session that has pushes in flight must wait. Pushes to a high-latency follower are spread out over the
+   * round trip. If they were sent in a burst, later records would have to wait for the first acknowledgement.
    */
   #holds(session: PushSession): boolean {
     const { clock, scheduler, limits } = this.#context
@@ -263,7 +264,7 @@ export class Pusher implements SessionOwner {
     return forDistance === 0 || this.#isPacedByFollower(session) ? pushesAheadMax : pushesAheadMax + forDistance
   }
 
-  /** A follower throttles by delaying its acknowledgements. That works only if few pushes are in flight (KIP-73). */
+  /** A follower throttles replication by delaying its acks. This works only if few pushes are in flight (KIP-73). */
   #isPacedByFollower({ partition: { leader, settings, index } }: PushSession): boolean {
     const { follower } = this.#stream
     const throttled = settings['follower.replication.throttled.replicas']

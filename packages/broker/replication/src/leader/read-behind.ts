@@ -7,7 +7,7 @@ export interface HeldRead extends LogRead {
   readonly release?: () => void
 }
 
-/** Reads records from disk for a follower that is catching up. Each log dir reads one large batch at a time. */
+/** Reads records from disk for a follower that is catching up. Only one large batch per log dir is read at a time. */
 export async function readBehind(
   log: PartitionLog,
   from: Offset,

@@ -6,7 +6,7 @@ type Restart = Pick<PushInput, 'resetTo' | 'afterTier' | 'errorCode'>
 
 /**
  * Tells a follower where to restart its log: at the log start offset, or after the tiered records (KIP-1023). This
- * works even while tiered storage is unavailable, because the leader keeps a local copy of the epochs and producer
+ * works even while tiered storage is unavailable, because the leader keeps a local copy of the epochs and the producer
  * state for that offset.
  */
 export function restartFollower(log: PartitionLog, say: (restart: Restart) => void): void {
@@ -14,7 +14,8 @@ export function restartFollower(log: PartitionLog, say: (restart: Restart) => vo
   if (offset === undefined) return say({ resetTo: log.logStartOffset })
   log.tier.prefixAt(offset).then(
     (prefix) => say({ afterTier: prefix }),
-    // Retention removed the segment, or the disk failed. The log reports disk failures. The follower will retry.
+    // Either retention removed the segment or the disk failed. The log itself reports disk failures. The follower will
+    // retry.
     () => say({ errorCode: ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE })
   )
 }

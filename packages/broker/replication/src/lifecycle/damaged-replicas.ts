@@ -18,20 +18,20 @@ export interface DamagedReplicasPorts {
 interface Damaged {
   readonly damage: Error
   readonly withdrawal: AlterPartitionItem
-  /** The leader epoch that began with the withdrawal, or undefined if the replica has not been withdrawn yet. */
+  /** The leader epoch in which the controller removed the replica from the ISR, or undefined if it has not yet. */
   withdrawnIn: LeaderEpoch | undefined
   refusals: number
 }
 
-/** The maximum backoff after a withdrawal is rejected. The backoff doubles until it reaches this limit. */
+/** The maximum backoff after the controller rejects an ISR removal. The backoff doubles up to this limit. */
 const RETRY_MS_MAX = 10_000
 
 /**
- * Handles local replicas whose logs are damaged or in an offline log dir. Each such replica is withdrawn. This means
- * that the controller removes it from the ISR and the eligible leader replicas, and starts a new leader epoch. Once
- * another broker is the leader, the log is set aside (or left in its offline dir). The replica then restarts as an
- * empty follower. If no other replica can lead, the controller rejects the withdrawal and the log is kept. Invariant: a
- * log is set aside only if its replica cannot win a clean election.
+ * Handles local replicas whose logs are damaged or in an offline log dir. The broker withdraws each such replica: it
+ * asks the controller to remove the replica from the ISR and the eligible leader replicas, and to start a new leader
+ * epoch. Once another broker is the leader, the log's directory is renamed (or left in its offline log dir). The
+ * replica then restarts as an empty follower. If no other replica can lead, the controller rejects the withdrawal and
+ * the log is kept. Invariant: the directory is renamed only if the replica cannot win a clean election.
  */
 export class DamagedReplicas {
   readonly #ports: DamagedReplicasPorts
@@ -57,7 +57,10 @@ export class DamagedReplicas {
     this.#ports.alterPartition.submit(withdrawal)
   }
 
-  /** Whether the replica may restart empty. It must be withdrawn, with another leader in that epoch or later. */
+  /**
+   * Whether the replica may restart with an empty log. The controller must have removed it from the ISR, and another
+   * broker must be the leader in that epoch or a later one.
+   */
   mayStartEmpty(partition: Partition): boolean {
     const damaged = this.#damaged.get(partition)
     const { leader, leaderEpoch } = partition.metadata
@@ -65,7 +68,7 @@ export class DamagedReplicas {
     return leader !== NO_BROKER && leader !== this.#ports.context.self.brokerId && this.#ports.logs.usable
   }
 
-  /** Called if the metadata changes while a replica is waiting to restart. It may have won an unclean election. */
+  /** Called if the metadata changes before the replica has restarted. It may have won an unclean election. */
   recheck(partition: Partition): void {
     const damaged = this.#damaged.get(partition)
     const leads = partition.metadata.leader === this.#ports.context.self.brokerId
@@ -74,12 +77,12 @@ export class DamagedReplicas {
     this.#ports.alterPartition.submit(damaged.withdrawal)
   }
 
-  /** Renames the replica's log directory and creates no new log. On failure, the replica stays marked as damaged. */
+  /** Renames the replica's log directory without creating a new log. On failure, the replica is still damaged. */
   async setAside(partition: Partition): Promise<void> {
     const { context, logs } = this.#ports
     const { leader, leaderEpoch } = partition.metadata
     const damage = this.damageOf(partition)
-    // Nothing relies on the replica's records now that it has been withdrawn.
+    // Nothing relies on the replica's records now that the controller has removed it from the ISR.
     partition.isNew = true
     if (damage instanceof LogDirOfflineError) {
       this.forget(partition)
@@ -99,7 +102,7 @@ export class DamagedReplicas {
     this.#damaged.delete(partition)
   }
 
-  /** Returns undefined if the replica is no longer damaged or has already been withdrawn. */
+  /** Returns undefined if the replica is no longer damaged or has already been removed from the ISR. */
   #withdrawalOf(partition: Partition): IsrChange | undefined {
     const damaged = this.#damaged.get(partition)
     if (damaged === undefined || damaged.withdrawnIn !== undefined) return undefined

@@ -19,16 +19,16 @@ interface Lookup {
 }
 
 /**
- * An empty replica of a tiered partition may be elected after all other replicas were lost. Before it becomes leader,
- * the replica looks up the records in the bucket and starts its log where they end. Otherwise it would hide those
- * records and reuse their offsets.
+ * An empty replica of a tiered partition may be elected after all other replicas were lost. Before it becomes the
+ * leader, the replica finds the last record in tiered storage and starts its log after that record. Otherwise, it would
+ * hide the tiered records and reuse their offsets.
  */
 export class EmptyLeaders {
   readonly #ports: EmptyLeadersPorts
-  /** Replicas that are known to be complete because they have stayed in the ISR. They can lead without a lookup. */
+  /** Replicas that are known to be complete because they stayed in the ISR. They need no tiered storage lookup. */
   readonly #complete = new WeakSet<Partition>()
   readonly #lookups = new Map<Partition, Lookup>()
-  /** The directories found at startup. A tiered replica that has ever been the leader has files in its directory. */
+  /** The directories found at startup. If a tiered replica was ever the leader, its directory contains files. */
   #directories: { readonly written: ReadonlySet<string>; readonly unwritten: ReadonlySet<string> } | undefined
 
   constructor(ports: EmptyLeadersPorts) {
@@ -46,7 +46,7 @@ export class EmptyLeaders {
     else if (isr.length > 1 || leaderEpoch === firstEpoch) this.#complete.add(partition)
   }
 
-  /** Decides whether an elected replica can lead now. If not, it must wait for `onResponse` or prepare its log. */
+  /** Decides whether an elected replica can lead now. If it cannot, it waits for `onResponse` or prepares its log. */
   nextStep(partition: Partition, log: PartitionLog): 'lead' | 'wait' | (() => Promise<void>) {
     const lookup = this.#lookups.get(partition)
     if (lookup === undefined) {
@@ -93,7 +93,10 @@ export class EmptyLeaders {
     })
   }
 
-  /** Whether the partition is probably empty rather than lost. If so, a bucket outage should not block producers. */
+  /**
+   * Whether the partition is probably just empty and has not lost data. If so, an outage of tiered storage should not
+   * block producers.
+   */
   #looksIntact({ name, topicId, index, metadata }: Partition, { lastEpoch, logEndOffset }: PartitionLog): boolean {
     const { context, logs } = this.#ports
     if (lastEpoch >= 0 && lastEpoch >= metadata.leaderEpoch - 2) return true
@@ -102,7 +105,7 @@ export class EmptyLeaders {
       unwritten: new Set(logs.foundUnwritten)
     }
     const { written, unwritten } = this.#directories
-    // An unclean election leaves no eligible replicas.
+    // After an unclean election, the partition has no eligible leader replicas.
     const isCleanElection = (context.image.partition(topicId, index)?.elr.length ?? 0) > 0
     if (!written.has(name)) return isCleanElection && unwritten.has(name)
     const hasExpired = logEndOffset > (originOf(context.image, topicId)?.partitions[index]?.endOffset ?? 0)

@@ -21,11 +21,11 @@ export interface MetadataApplierPorts {
   readonly followerStreams: FollowerStreams
 }
 
-/** Applies metadata changes to the partitions. It touches only the partitions that a delta lists. */
+/** Applies metadata changes to the partitions. Only the partitions that are listed in a delta are touched. */
 export class MetadataApplier {
   readonly #ports: MetadataApplierPorts
   #phase: 'new' | 'waiting' | 'running' | 'stopped' = 'new'
-  /** Logs of partitions that have moved to other brokers but currently have no leader. */
+  /** The local logs of partitions that have moved to other brokers but currently have no leader. */
   readonly #leftBehind = new Set<LogIdentity>()
 
   constructor(ports: MetadataApplierPorts) {
@@ -63,9 +63,9 @@ export class MetadataApplier {
   }
 
   /**
-   * Starts once the metadata contains this process's registration. Earlier metadata is outdated. If the broker acted on
-   * it, the broker could resume an earlier process's leadership, or delete a replica that was moved away and then moved
-   * back. (B1, B8)
+   * Starts applying metadata once it contains this process's registration. Earlier metadata is outdated. If the broker
+   * acted on it, the broker could resume the leadership of an earlier process, or delete a replica that was moved away
+   * and then moved back. (B1, B8)
    */
   #maybeBegin(): void {
     const { context, lifecycle } = this.#ports
@@ -134,7 +134,7 @@ export class MetadataApplier {
     }
   }
 
-  /** Removes the empty directories of topics that had no records and were deleted while this broker was down. */
+  /** Removes the directories of empty topics that were deleted while this broker was down. */
   #removeUnwritten(): void {
     const { partitions, logs, lifecycle } = this.#ports
     const hosted = new Set(Array.from(partitions.all(), ({ name }) => name))

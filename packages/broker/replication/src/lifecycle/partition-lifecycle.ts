@@ -27,9 +27,9 @@ export interface PartitionLifecyclePorts extends Omit<PartitionPorts, 'host'> {
 }
 
 /**
- * Opens and deletes partition logs, and gives each partition the role that the metadata assigns to it. A partition
- * leaves its old role immediately, so that a fenced leader stops in the same event-loop iteration (P14). The partition
- * takes its next role once its log is no longer busy.
+ * Opens and deletes partition logs, and makes each partition a leader or a follower according to the metadata. A
+ * partition gives up its old role immediately, so that a fenced leader stops in the same event-loop iteration (P14).
+ * The new role starts once the log is no longer busy.
  */
 export class PartitionLifecycle implements PartitionHost {
   readonly #ports: PartitionLifecyclePorts
@@ -37,9 +37,9 @@ export class PartitionLifecycle implements PartitionHost {
   readonly #partitionPorts: PartitionPorts
   readonly #damaged: DamagedReplicas
   readonly #emptyLeaders: EmptyLeaders
-  /** Partitions that have left their old role and are waiting for the next one. */
+  /** Partitions that have given up their old role (leader or follower) and are waiting for the new one. */
   readonly #next: TimeSlicedQueue<Partition>
-  /** Deletions in progress, by name. A new partition with that name uses the same directory, so it must wait. */
+  /** The deletions in progress, by name. A new partition with the same name must wait for the directory. */
   readonly #deleting = new Map<string, Promise<void>>()
   readonly #openings = new Set<Partition>()
   #closed = false
@@ -97,7 +97,7 @@ export class PartitionLifecycle implements PartitionHost {
     this.#noteDeletion(name, this.#deleteLog({ name, topicId, partition }))
   }
 
-  /** Renames a log's directory because the log is no longer assigned to this broker after a quorum recovery. */
+  /** Renames the directory of a log that is no longer assigned to this broker after a quorum recovery. */
   setAsideForgotten({ topic, partition, topicId }: LogIdentity): void {
     const name = `${topic}-${partition}`
     this.#noteDeletion(name, this.#setAsideForgotten({ name, topicId, partition }))
@@ -115,7 +115,7 @@ export class PartitionLifecycle implements PartitionHost {
     partition.reconfigure(this.#ports.topicSettings(partition.identity.topic))
   }
 
-  /** Starts to apply the role and ISR from the metadata to a partition. */
+  /** Begins applying the role and the ISR from the metadata to a partition. */
   settle(partition: Partition): void {
     if (partition.removed || this.#closed) return
     const change = partition.state.classify(partition.metadata)
@@ -145,7 +145,7 @@ export class PartitionLifecycle implements PartitionHost {
     } else this.#ports.alterPartition.submit(new Resignation(this.#context, partition, leader?.isr))
   }
 
-  /** The metadata may have changed the role while the log was in use. */
+  /** A metadata update may have changed the partition's role while the log was in use. */
   logFreed(partition: Partition): void {
     const opened = this.#openings.delete(partition)
     this.settle(partition)
@@ -233,7 +233,7 @@ export class PartitionLifecycle implements PartitionHost {
     })
   }
 
-  /** The metadata that records the withdrawal may have arrived before the controller's response. */
+  /** The metadata update for the ISR removal may have arrived before the controller's response. */
   #onWithdrawn(partition: Partition): void {
     if (!this.#damaged.mayStartEmpty(partition) || partition.busy !== undefined) return
     partition.leaveRole()
@@ -247,7 +247,7 @@ export class PartitionLifecycle implements PartitionHost {
     })
   }
 
-  /** Runs work that the log needs before the partition can take a role. */
+  /** Prepares the log by running `work` before the partition becomes a leader or a follower. */
   #prepare(partition: Partition, work: () => Promise<void>): void {
     this.#openings.add(partition)
     void partition.exclusively(async () => {
@@ -305,7 +305,7 @@ interface DeletedLog extends Pick<LogIdentity, 'topicId' | 'partition'> {
   readonly name: string
 }
 
-/** The partitions of a failed log dir only log warnings, because the failure was already logged as an error. */
+/** If a log dir has failed, its partitions log only a warning, because the failure was already logged as an error. */
 function levelOf(failure: Error): 'warn' | 'error' {
   return failure instanceof LogDirOfflineError ? 'warn' : 'error'
 }

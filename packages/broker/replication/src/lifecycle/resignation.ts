@@ -7,9 +7,9 @@ import type { AlterPartitionItem } from '../isr/alter-partition-manager.ts'
 import type { Partition } from '../partition.ts'
 
 /**
- * Asks the controller to remove this broker from the ISR, because this broker is the leader and its replica is
- * unusable. Another broker then becomes leader. If no other replica is in sync, no request is sent. The partition then
- * stays offline until the disk is back.
+ * Asks the controller to remove this broker from the ISR and elect another leader, because this broker's replica is
+ * unusable. If no other replica is in sync, no request is sent, and the partition stays offline until the disk is
+ * available again.
  */
 export class Resignation implements AlterPartitionItem {
   readonly #context: ReplicationContext
@@ -40,7 +40,7 @@ export class Resignation implements AlterPartitionItem {
   answered({ errorCode }: IsrChangeOutcome): number | undefined {
     if (errorCode === ErrorCode.NONE) return undefined
     const { logger, limits } = this.#context
-    // An earlier change was applied first, and will soon appear in the metadata.
+    // An earlier change was applied before this one and will soon appear in the metadata.
     if (errorCode === ErrorCode.INVALID_UPDATE_VERSION) return limits.isrRetryMs
     const fields = { partition: this.#partition.name, error: errorInfo(errorCode).name }
     logger.warn(fields, 'The controller rejected a request to move leadership away from an offline replica')

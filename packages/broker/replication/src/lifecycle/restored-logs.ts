@@ -3,9 +3,9 @@ import { encodeProducerSnapshot, isTiered, type PartitionLog } from '@gregor/log
 import { type MetadataImage, originOf, type PartitionOrigin } from '@gregor/metadata'
 
 /**
- * Returns any work that must be done on the log before the replica takes a role. This applies to restored and undeleted
- * topics. The log may be new. It may also predate the deletion and contain records that were never uploaded. The
- * offsets of those records are now being reused.
+ * Returns any work that must be done on the log before the replica becomes a leader or a follower. This applies to
+ * restored and undeleted topics. The log may be new, or it may predate the deletion and contain records that were never
+ * uploaded. The offsets of those records are now being reused.
  */
 export function restartOf(image: MetadataImage, log: PartitionLog): (() => Promise<void>) | undefined {
   const origin = originOf(image, log.identity.topicId)

@@ -8,11 +8,11 @@ import type { HostedPartitions } from '../hosted-partitions.ts'
 export interface PartitionGaugeSources {
   readonly partitions: HostedPartitions
   readonly image: MetadataImage
-  /** Maximum number of replicas that get their own series. */
+  /** The maximum number of replicas that get their own time series. */
   readonly partitionSeriesMax: number
 }
 
-/** Only the first `partitionSeriesMax` replicas get their own metrics. Thousands would make scrapes expensive. */
+/** Only the first `partitionSeriesMax` replicas get their own metrics, which keeps scrapes cheap. */
 export function keepPartitionGauges(
   metrics: Metrics,
   { partitions, image, partitionSeriesMax: seriesMax }: PartitionGaugeSources

@@ -14,7 +14,7 @@ export class AppendQueue<Append> {
     return this.#waiting.size === 0
   }
 
-  /** Queues the append if it has to wait, and returns whether it did so. A queued append runs later. */
+  /** Queues the append if it has to wait. Returns true if it was queued, in which case it runs later. */
   waits(partition: Partition | undefined, append: Append): boolean {
     const waiting = partition === undefined ? undefined : this.#waiting.get(partition)
     waiting?.push(append)

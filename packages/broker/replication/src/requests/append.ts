@@ -25,7 +25,7 @@ interface EntryAppend extends LeaderAppend {
   readonly index: number
 }
 
-/** The processing that a batch needs before its log accepts it. */
+/** The processing that a batch needs before it can be appended to the log. */
 interface Preparation {
   readonly partition: Partition
   readonly rules: BatchRules
@@ -139,15 +139,15 @@ export class Appender {
     return this.#completeRejected(append, refusedAppend(code, message, { recordErrors }))
   }
 
-  /** Rejects an entry. If the producer will retry the entry, later batches are not allowed to overtake it. */
+  /** Rejects an entry. If the error is retriable, later batches from the producer must not overtake the entry. */
   #completeRejected({ request, entry, produce, index }: EntryAppend, outcome: AppendOutcome): undefined {
     if (request.origin === 'client' && errorInfo(outcome.errorCode).retriable) this.#partitions.postpone(entry)
     produce.answer(index, outcome)
   }
 
   /**
-   * acks=all waits for the high watermark. acks=1 only waits for this broker's flush, unless flush.before.ack is off. A
-   * resent batch waits for the records of the original attempt. (B26)
+   * With acks=all, waits for the high watermark. With acks=1, waits only for this broker's flush, or not at all if
+   * flush.before.ack is off. A resent batch waits for the records of the original attempt. (B26)
    */
   #completeWhenDurable({ request, produce, index }: EntryAppend, { partition, log }: Led, batch: AppendedBatch): void {
     const { acks } = request
@@ -172,7 +172,7 @@ export class Appender {
   }
 }
 
-/** Rejections that the client or the network caused do not count as broker failures. */
+/** Rejections that are caused by the client or the network do not count as broker failures. */
 function countRefusal({ meters }: Partition, code: number, bytes: number): void {
   switch (code) {
     case ErrorCode.MESSAGE_TOO_LARGE:
@@ -235,7 +235,7 @@ export class DelayedProduce implements Expiring {
     if (!this.#sealed || this.#unanswered > 0) return
     this.cancelTimeout?.()
     const done = this.#done
-    // Drop the callback, which keeps the records in memory. A finished wait stays in its queue for a while.
+    // Drop the callback, because it would keep the records in memory while the completed wait is still in its queue.
     this.#done = forgotten
     done(this.#outcomes as AppendOutcome[])
   }
@@ -283,7 +283,7 @@ export class AppendWait implements OffsetWait {
     this.#queue.noteOver()
   }
 
-  /** Stops waiting. A producer with pending requests would otherwise neither send more nor look for a new leader. */
+  /** Stops waiting. Otherwise, a producer with pending requests would stall and never look for a new leader. */
   stalled(): void {
     if (this.#isFromClient) this.expire()
   }

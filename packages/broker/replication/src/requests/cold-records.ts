@@ -12,7 +12,7 @@ export interface ColdRecords {
    * been reached, the promise may resolve late or not at all. It never rejects.
    */
   prepare(from: Offset): Promise<void> | undefined
-  /** Like `PartitionLog.read`, but reads from a single object. Rejects if the records are missing or damaged. */
+  /** Like `PartitionLog.read`, but reads from one remote object. Rejects if the records are missing or damaged. */
   read(from: Offset, options: Parameters<PartitionLog['read']>[1]): Promise<LogRead>
   /** Finds the first record at or after a timestamp. Rejects if tiered storage does not respond in time. */
   offsetForTimestamp(timestampMs: TimestampMs): Promise<TimestampedOffset | undefined>
@@ -24,9 +24,9 @@ export interface ColdRecords {
 export type ColdRecordsOf = (log: PartitionLog) => ColdRecords | undefined
 
 /**
- * Looks up a partition's tiered records that predate a leader epoch. Returns undefined if there are none. A required
- * lookup is retried until it succeeds or is aborted. An optional lookup returns undefined if tiered storage fails or is
- * slow. The promise never rejects.
+ * Looks up the records in tiered storage that predate a leader epoch of a partition. Returns undefined if there are
+ * none. A required lookup is retried until it succeeds or is aborted. An optional lookup returns undefined if tiered
+ * storage fails or is slow. The promise never rejects.
  */
 export type TierRemainsOf = (
   log: PartitionLog,

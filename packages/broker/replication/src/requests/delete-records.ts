@@ -17,8 +17,8 @@ export interface RecordDeleterPorts {
 }
 
 /**
- * Deletes the records below an offset on all replicas (KIP-107). This only moves the log start offset, and followers
- * adopt the new value. Retention on each broker then removes the segments that are entirely below that offset.
+ * Deletes the records below an offset on all replicas (KIP-107). The leader only moves its log start offset, which the
+ * followers then adopt. On each broker, retention later removes the segments that are entirely below that offset.
  */
 export class RecordDeleter {
   readonly #ports: RecordDeleterPorts
@@ -48,7 +48,7 @@ export class RecordDeleter {
 
   #untilDeleted({ partition, leader, log }: Led, offset: Offset, timeoutMs: number): Promise<DeleteRecordsOutcome> {
     const { context, timeouts } = this.#ports
-    // This broker may continue as leader in a new epoch while the request waits.
+    // This broker may remain the leader in a new epoch while the request is waiting.
     const answer = (errorCode: number): DeleteRecordsOutcome => {
       const present = partition.leader ?? leader
       return { errorCode, lowWatermark: present.lowWatermark(log.savedStartOffset, context.brokers) }

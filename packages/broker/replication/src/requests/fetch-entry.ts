@@ -9,7 +9,7 @@ export const noRecords: Buffer = Buffer.alloc(0)
 
 const NO_OFFSET = Offset(-1)
 
-/** The plan for one partition of a fetch: records to read up to `limit`, or a response without records. */
+/** The plan for one partition of a fetch. It either reads records up to `limit` or responds without records. */
 export type FetchPlan =
   | { readonly kind: 'readable'; readonly found: Readable; readonly limit: Offset; readonly bytes: number }
   /** The records exist only in tiered storage. */
@@ -55,10 +55,10 @@ export function planFetch(
 const answer = (outcome: FetchOutcome): FetchPlan => ({ kind: 'answer', outcome })
 
 /**
- * Returns a follower's response when only the leader knows whether there is more data. Kafka returns
+ * Returns the response that a follower sends when only the leader knows whether there is more data. Kafka returns
  * OFFSET_OUT_OF_RANGE for an offset that the follower does not have, but clients handle that error badly. kafkajs
  * resets to the earliest or latest offset, librdkafka does the same below the log start offset, and sarama stops the
- * consumer. With the error code used here, they all go back to the leader, as the Java consumer does.
+ * consumer. The error code used here makes them all go back to the leader, as the Java consumer does.
  */
 function askLeader(partitions: HostedPartitions, { partition }: Readable): FetchOutcome {
   return refusedFetch(partitions.refuse(partition, ErrorCode.NOT_LEADER_OR_FOLLOWER))

@@ -69,13 +69,13 @@ interface WatchedPartition {
 /**
  * Waits for fetch.min.bytes, and then reads the partitions in order up to the byte limit. The first batch of the
  * response may exceed the limit, so that a consumer can get past a batch of any size (KIP-74). Cached records are read
- * synchronously, so any further delay comes from file reads or low memory.
+ * synchronously, so only file reads or low memory can delay the response further.
  */
 class DelayedFetch implements FetchWatcher, Expiring {
   readonly #fetcher: Fetcher
   readonly #request: FetchRequest
   readonly #done: (outcomes: readonly FetchOutcome[]) => void
-  /** The watched partitions and their available bytes, while the fetch is waiting. */
+  /** While the fetch is waiting, this holds the watched partitions and the number of bytes available in each. */
   readonly #watched = new Map<Partition, WatchedPartition>()
   #available = 0
   /** The minimum wait time if the fetch is waiting for tiered storage. */
@@ -103,7 +103,7 @@ class DelayedFetch implements FetchWatcher, Expiring {
     this.#coming?.forEach((coming) => this.#fetcher.waitingFor(coming).add(this))
   }
 
-  /** Whether the fetch has too little to read and has no error to report. */
+  /** Whether the fetch must wait because there is too little data and no error to report. */
   #mustWait(): boolean {
     const { maxWaitMs, minBytes, entries } = this.#request
     if (entries.length === 0 || (maxWaitMs <= 0 && this.#fetcher.context.coldRecordsOf === undefined)) return false
@@ -122,7 +122,7 @@ class DelayedFetch implements FetchWatcher, Expiring {
       : this.#available < Math.max(1, minBytes)
   }
 
-  /** Records still being loaded from tiered storage count as unavailable, so they do not delay other partitions. */
+  /** Treats records as unavailable while they load from tiered storage, so that other partitions are not delayed. */
   #waitsForTier({ fetchOffset }: FetchEntry, { log }: Readable): boolean {
     const cold = this.#fetcher.context.coldRecordsOf?.(log)
     const coming = cold?.prepare(fetchOffset)

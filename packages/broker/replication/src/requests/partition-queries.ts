@@ -16,10 +16,10 @@ import { ledLogOf } from './led-log.ts'
 
 const NO_OFFSET = Offset(-1)
 const NO_TIMESTAMP = TimestampMs(-1)
-/** The duration and interval of ListOffsets polling while a new leader looks up its end offset in the bucket. */
+/** How long and how often ListOffsets polls while a new leader looks up its end offset in tiered storage. */
 const ROLE_WAIT = { maxMs: 3000, stepMs: 20 }
 
-/** Serves queries about offsets, epochs and producers. Most require this broker to be the partition leader. */
+/** Serves queries about offsets, epochs and producers. Most queries require this broker to be the partition leader. */
 export class PartitionQueries {
   readonly #context: ReplicationContext
   readonly #partitions: HostedPartitions
@@ -106,8 +106,8 @@ export class PartitionQueries {
 
 /**
  * Returns the end offset of the largest known epoch that does not exceed `asked`. As in Kafka, an epoch that is older
- * than all known epochs ends where the first known epoch starts. Such an epoch either had no records, or retention has
- * removed them. A consumer has therefore lost nothing unless it has read beyond that offset.
+ * than all known epochs ends where the first known epoch starts. Either such an epoch had no records, or retention has
+ * removed them. In both cases, a consumer has lost nothing unless it has read beyond that offset.
  */
 function epochEnd({ leader, log }: Led, asked: LeaderEpoch): Pick<EpochEndOutcome, 'leaderEpoch' | 'endOffset'> {
   const unknown = { leaderEpoch: NO_EPOCH, endOffset: NO_OFFSET }

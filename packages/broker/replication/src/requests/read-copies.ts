@@ -3,7 +3,7 @@ import type { HostedPartitions } from '../hosted-partitions.ts'
 import type { FetchEntry, FetchOutcome } from '../types.ts'
 import { fetched, noRecords, readableEnd, refusedFetch } from './fetch-entry.ts'
 
-/** Reads local replicas (leader or follower) up to the high watermark. It never waits. Used to compare replicas. */
+/** Reads local replicas (leader or follower) up to the high watermark and never waits. Used to compare replicas. */
 export async function readCopies(
   partitions: HostedPartitions,
   entries: readonly FetchEntry[],

@@ -15,7 +15,7 @@ export class NotLeaderError extends Error {
   override readonly name = 'NotLeaderError'
 }
 
-/** This is a few thousand records, which a coordinator can load in a few milliseconds. */
+/** A chunk of this size holds a few thousand records, which a coordinator can load in a few milliseconds. */
 const CHUNK_BYTES = 131_072
 
 /** Loads at most one chunk per event-loop iteration, no matter how many partitions are being read. */

@@ -3,7 +3,7 @@ import type { Scheduler } from '@gregor/base'
 // Capture this at load time, so that a test's fake timers cannot stall in-process brokers.
 const { queueMicrotask } = globalThis
 
-/** Runs a task only once, no matter how many times it has been scheduled since its last run. */
+/** Coalesces requests to run a task. The task runs once, no matter how often it was scheduled since its last run. */
 export class DeferredTask {
   readonly #scheduler: Scheduler
   readonly #task: () => void

@@ -37,7 +37,7 @@ export class Timeouts {
     this.#timer?.cancel()
   }
 
-  /** The timer stays armed if its request finishes early. A spurious firing is cheaper than rearming every time. */
+  /** The timer is not canceled if its request finishes early. Letting it fire is cheaper than resetting it. */
   #arm(): void {
     const next = this.#wheel.nextDeadlineMs()
     if (next === undefined || next >= this.#timerMs) return

@@ -6,10 +6,10 @@ import { Throttle } from './throttle.ts'
 const INTERVAL_MS = 1000
 /** Catch-up is considered finished after this many intervals without traffic. */
 const IDLE_INTERVALS = 10
-/** How often the latency baseline is renewed. An old latency peak would otherwise mask the impact of catch-up. */
+/** How often the latency baseline is rebuilt, so that an old spike cannot mask the impact of catch-up traffic. */
 const USUAL_MS = 15_000
 
-/** Limits the rate at which this broker sends to followers that are catching up. This protects producers. */
+/** Protects producers by limiting the rate at which this broker sends records to followers that are catching up. */
 export class CatchUpThrottle extends Throttle {
   readonly #clock: Clock
   readonly #scheduler: Scheduler

@@ -8,7 +8,7 @@ const MB = 1_000_000
 /**
  * Simulates producers and catch-up traffic on a shared disk that handles `capacity` bytes per second. The disk is a
  * single-server queue, so latency grows with utilization. Returns the mean catch-up rate and the p99 latency during
- * catch-up. The latency is a multiple of the baseline.
+ * catch-up. The latency is expressed as a multiple of the baseline.
  */
 function copyBeside(options: { capacity: number; requestsPerSecond: number; seconds: number; seed: number }): {
   slower: number

@@ -7,7 +7,7 @@ import { LeaderState, type BrokerDirectory, type CommittedRange } from '../../sr
 const [one, two, three] = [BrokerId(1), BrokerId(2), BrokerId(3)]
 const self = { brokerId: one, brokerEpoch: BrokerEpoch(11) }
 
-/** Brokers 1, 2, 3 with epochs 11, 12, 13, all active. */
+/** Brokers 1, 2 and 3 are active and have the epochs 11, 12 and 13. */
 const allActive: BrokerDirectory = { epochOf: (id) => BrokerEpoch(10 + id), isActive: () => true }
 
 function leaderOf(

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { RoundTrip } from '../../src/core/round-trip.ts'
 
-/** Feeds in one initial sample, followed by four seconds of samples with another value. Returns the estimate. */
+/** Adds one initial sample, followed by four seconds of samples with a different value. Returns the estimate. */
 function estimateAfter(firstMs: number, laterMs: number): number {
   const roundTrip = new RoundTrip()
   roundTrip.note(firstMs, 0)

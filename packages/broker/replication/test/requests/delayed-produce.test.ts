@@ -20,7 +20,7 @@ const outcome = {
 
 const ends = { reached: () => outcome, lost: () => outcome, expired: () => outcome }
 
-/** Creates a request with one batch that ends at `offset`. Only its callback references the records. */
+/** Creates a request with one batch that ends at `offset`. Only the request's callback references the records. */
 function request(queue: OffsetWaits, offset: number, answered: number[]): WeakRef<Buffer> {
   const records = Buffer.alloc(1000)
   const produce = new DelayedProduce(1, () => answered.push(records.length))

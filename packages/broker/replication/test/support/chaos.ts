@@ -73,8 +73,8 @@ export class Chaos {
   }
 
   /**
-   * Each seed gets its own mix of faults. Most faults are rare or disabled, so that the other faults hit a healthy
-   * cluster.
+   * Each seed gets its own mix of faults. Most faults are made rare or disabled, so that the remaining faults hit a
+   * healthy cluster.
    */
   #someFaults(): Happening[] {
     const faults: Happening[] = [
@@ -121,7 +121,7 @@ export class Chaos {
     if (heldOperations.length > 0) heldOperations.splice(this.#int(heldOperations.length), 1)[0]!()
   }
 
-  /** Either the controller responds, or the request or the response is lost. */
+  /** Delivers the controller's response, or drops either the request or the response. */
   #answerCall(): void {
     const { calls } = this.cluster
     const call = calls[0]

@@ -46,7 +46,7 @@ export interface SimClusterOptions {
   readonly prepareBatch?: PrepareBatch
   /** `log.dirs` of all brokers. The default is a single dir. */
   readonly logDirs?: readonly string[]
-  /** The brokers whose version cannot receive multi-part pushes. */
+  /** The brokers that run an older version, which cannot receive multi-part pushes. */
   readonly earlierVersions?: readonly number[]
 }
 
@@ -63,7 +63,7 @@ export class SimCluster implements NodeWorld {
   readonly time = new SimTime()
   readonly random
   readonly logger: Logger
-  /** Changes apply only to brokers that start afterwards. */
+  /** Changes to this config affect only brokers that are started later. */
   config: Partial<ReplicationConfig & ReplicationLimits>
   readonly controller: SimController
   readonly nodes = new Map<number, SimNode>()
@@ -89,7 +89,7 @@ export class SimCluster implements NodeWorld {
   readonly logDirs: readonly string[]
   readonly prepareBatch: PrepareBatch
   delivered = 0
-  /** The number of requests that the controller has answered, and whether it currently responds. */
+  /** The number of requests that the controller has answered, and whether it is currently responding. */
   answered = 0
   controllerSilent = false
 
@@ -166,7 +166,7 @@ export class SimCluster implements NodeWorld {
     for (const link of this.links) if (link.followerId === id || link.leaderId === id) link.end('broken')
   }
 
-  /** Like `crash`, but the controller notices. */
+  /** Like `crash`, but the controller notices the failure. */
   async kill(id: number, options?: CrashOptions): Promise<void> {
     this.crash(id, options)
     this.controller.fence(BrokerId(id))
@@ -247,7 +247,7 @@ export class SimCluster implements NodeWorld {
     else this.#fullDisks.delete(id)
   }
 
-  /** Makes the given log dirs of a broker return errors. Any of its other dirs that were failing work again. */
+  /** Makes the given log dirs of a broker return errors. All other log dirs of that broker work normally again. */
   failDirs(id: number, ...dirs: string[]): void {
     this.#failingDirs.set(id, dirs)
   }

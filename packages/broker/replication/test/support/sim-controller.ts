@@ -12,12 +12,12 @@ import { MetadataStore, type MetadataRecord, type PartitionImage } from '@gregor
 import { ErrorCode } from '@gregor/protocol'
 
 /**
- * A minimal controller. It maintains ISR and ELR as in KIP-966, and elects leaders from the ISR first and then from the
- * ELR.
+ * A minimal controller. It maintains the ISR and the ELR as in KIP-966. It elects a leader from the ISR if possible,
+ * and otherwise from the ELR.
  */
 export class SimController {
   readonly store = new MetadataStore()
-  /** The committed batches; batch i has index i + 1. */
+  /** The committed batches. The batch at array position i has the index i + 1. */
   readonly log: MetadataRecord[][] = []
   readonly #minIsr: number
   /** Brokers that have reported low disk space. */
@@ -134,7 +134,7 @@ export class SimController {
     return answer(ErrorCode.NONE, this.store.partition(topicId, partition)!)
   }
 
-  /** Withdraws a damaged replica in a new epoch, unless it is the last eligible replica. */
+  /** Removes a damaged replica from the ISR and starts a new epoch, unless it is the last eligible replica. */
   #withdraw(
     from: BrokerId,
     image: PartitionImage,

@@ -13,7 +13,7 @@ interface Handlers<Incoming> {
   readonly onEnd: (end: StreamEnd) => void
 }
 
-/** One end of a stream. Sent messages are encoded and wait in the other end's queue until the test delivers them. */
+/** One end of a stream. Each message is encoded and then waits in the other end's queue until the test delivers it. */
 class End<Outgoing, Incoming> implements PeerStream<Outgoing, Incoming> {
   readonly inbox: Incoming[] = []
   writable = true
@@ -73,8 +73,8 @@ export class SimLink {
   frozen = false
 
   /**
-   * If `takesParts` is false, the follower acts like an earlier version. It supports neither parts nor echoes, and it
-   * does not report its log start offset.
+   * If `takesParts` is false, the follower acts like an older version. It cannot receive multi-part pushes, does not
+   * echo timestamps, and does not report its log start offset.
    */
   constructor(followerId: number, leaderId: number, { takesParts }: { readonly takesParts: boolean }) {
     this.followerId = followerId

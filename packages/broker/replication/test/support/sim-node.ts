@@ -53,7 +53,7 @@ export interface NodeWorld {
   openLink(from: SimNode, to: number): FollowStream
   alterPartition(from: SimNode, changes: readonly IsrChange[]): Promise<readonly IsrChangeOutcome[]>
   peerDown(reporter: SimNode, peer: BrokerId): void
-  /** Called before each file operation, and may delay it. */
+  /** Called before each file operation. The returned promise can delay the operation. */
   onFileOperation(node: SimNode, operation: FileOperation): Promise<void> | undefined
   readonly logDirs: readonly string[]
 }

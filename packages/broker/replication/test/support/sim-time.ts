@@ -5,7 +5,7 @@ interface Task {
   readonly run: () => void
 }
 
-/** A simulated clock shared by all nodes. Nothing runs automatically: the test picks the next task in any order. */
+/** A simulated clock that all nodes share. Nothing runs automatically. The test decides which task runs next. */
 export class SimTime implements Clock {
   nowMs = 1_000_000
   readonly deferred: Task[] = []

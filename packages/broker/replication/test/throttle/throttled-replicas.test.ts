@@ -7,7 +7,7 @@ import { SimCluster, topic } from '../support/sim-cluster.ts'
 const RECORD_BYTES = 10_000
 const RECORDS = 300
 
-/** Starts a cluster in which broker 3 was down and is 3 MB behind. The rates apply to all brokers. */
+/** Starts a cluster in which broker 3 has been down and is 3 MB behind. The rates apply to all brokers. */
 async function behind(rates: Partial<ReplicationRates>, options = {}): Promise<SimCluster> {
   const cluster = await SimCluster.start({ minIsr: 2, ...options })
   await cluster.kill(3)
@@ -18,7 +18,7 @@ async function behind(rates: Partial<ReplicationRates>, options = {}): Promise<S
   return cluster
 }
 
-/** Returns the kilobytes that broker 3 has copied after the given number of seconds. */
+/** Returns how many kilobytes broker 3 has copied after the given number of seconds. */
 async function copied(cluster: SimCluster, seconds: number): Promise<number> {
   await cluster.bootFenced(3)
   await cluster.advance(seconds * 1000)

@@ -31,7 +31,7 @@ export function durationText(ms: number): string {
   return duration((minutes < 1440 ? minutes : Math.round(minutes / 60) * 60) * 60_000).replace(/ 0 \w+$/, '')
 }
 
-/** Rounds to one unit (`45 s`, `12 min`, `7 h`, `3 days`), so that a headline does not change every second. */
+/** Rounds to a single unit (`45 s`, `12 min`, `7 h`, `3 days`), so that a headline does not change every second. */
 export function roughly(ms: number): string {
   if (ms < 60_000) return `${Math.round(ms / 1000)} s`
   if (ms < 7_200_000) return `${Math.round(ms / 60_000)} min`

@@ -5,7 +5,10 @@ export function time(timestampMs: number): string | null {
   return timestampMs < 0 || timestampMs > 8.64e15 ? null : new Date(timestampMs).toISOString()
 }
 
-/** Parses ISO 8601 or epoch milliseconds. Other text gives undefined. The default zone is UTC, as in Kafka's tools. */
+/**
+ * Parses an ISO 8601 time or epoch milliseconds. Returns undefined for any other text. The default time zone is UTC, as
+ * in Kafka's tools.
+ */
 export function parseTime(text: string, defaultZone: 'utc' | 'local' = 'utc'): number | undefined {
   if (/^\d{10,}$/.test(text)) return Number(text)
   const [, date, clock = '00:00', zone = defaultZone === 'utc' ? 'Z' : ''] = isoTime.exec(text) ?? []
