@@ -46,6 +46,14 @@ export function writeLarge(topic, progress) {
   )
 }
 
+/** Fills the cache of every partition. At the steady rate that takes over 20 minutes, and would look like a leak. */
+export async function fillCaches(topic, progress) {
+  const producers = await openPacedProducers(topic, { clients: 4, recordBytes: 8000 })
+  const { length } = await producers.write(15_000, 1000)
+  progress.written += length
+  producers.close()
+}
+
 /** Writes single records at a fixed rate, and reconnects every few seconds. */
 export async function writeSmall(topic, progress) {
   while (progress.writing) {

@@ -8,7 +8,7 @@ import { startCluster } from '../cluster.mjs'
 import { eventually } from '../eventually.mjs'
 import { median } from '../moved.mjs'
 import { createTopic, promptDeletion } from '../topics.mjs'
-import { abandonFetches, readBacklog, tail, writeLarge, writeSmall } from './clients.mjs'
+import { abandonFetches, fillCaches, readBacklog, tail, writeLarge, writeSmall } from './clients.mjs'
 
 const WARM_UP_SECONDS_MAX = 300
 
@@ -34,6 +34,7 @@ const readers = Promise.all([
   abandonFetches(large, progress)
 ])
 // If a client fails, the unhandled rejection terminates this process and its brokers.
+await fillCaches(small, progress)
 const writers = Promise.all([writeLarge(large, progress), writeSmall(small, progress)])
 
 const samples = await sampleMemory()
