@@ -59,7 +59,7 @@ function packagesOf(checkout) {
   return new Map(links.map(([path, { resolved }]) => [path.replace('node_modules/', ''), resolved]))
 }
 
-/** Links the commit's own packages, and the third-party packages installed in this clone. */
+/** Creates links to the commit's own packages and to the third-party packages that are installed in this clone. */
 function linkModules(staging) {
   const modules = join(staging, 'node_modules')
   mkdirSync(join(modules, '@gregor'), { recursive: true })

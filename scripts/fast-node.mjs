@@ -22,7 +22,9 @@ export function fastNode() {
   return installed() ?? process.execPath
 }
 
-/** Attempts the installation only once. Otherwise every start would be delayed on a machine without network access. */
+/**
+ * Attempts the installation only once. Otherwise, on a machine without network access, every start would be delayed.
+ */
 function install(lock) {
   console.error('Installing a faster Node for the brokers (one time, 60 MB; set GREGOR_NODE=node to skip) …')
   const options = ['--ignore-scripts', '--no-bin-links', '--no-audit', '--no-fund', '--fetch-retries=0']

@@ -35,8 +35,8 @@ const [{ host, port }] = clientListeners
 const partitionsOf = new Map()
 const brokers = []
 
-// The config does not list the client ports of the other brokers, so each broker reports its client port to any peer
-// that connects to its inter-broker port.
+// The config does not list the client ports of the other brokers. Instead, when a peer connects to a broker's
+// inter-broker port, the broker tells the peer its client port.
 await listen(
   createServer((socket) => socket.on('error', () => {}).end(String(port))),
   rpc

@@ -13,16 +13,16 @@ import { createTopic } from './topics.mjs'
 /** For each load, the builds run in this order, so that drift in machine speed affects both builds equally. */
 const TURNS = [0, 1, 1, 0]
 /**
- * The time that a pair of measurements takes, as a multiple of one turn. This includes the warm-ups and the startup of
- * six brokers.
+ * How long a pair of measurements takes, expressed as a multiple of the length of one turn. This includes the warm-ups
+ * and the time to start six brokers.
  */
 const TURNS_OF_PAIR = 60
 
 /**
- * Compares this build with another commit or another Node executable. Each pair of measurements starts three brokers
- * per side. This build's clients then run against each side in turn. The sides take turns going first. For each metric,
- * the output shows the median value, the median and range of the ratios, and whether the change exceeds the noise (see
- * hasMoved).
+ * Compares this build with another commit or another Node executable. For each pair of measurements, the script starts
+ * three brokers per side. It then runs this build's clients against one side at a time, alternating which side goes
+ * first. For each metric, the output shows the median value, the median and range of the ratios, and whether the change
+ * exceeds the noise (see hasMoved).
  *
  * A pair is skipped if it would finish more than `limitSeconds` after this process started.
  */

@@ -15,7 +15,7 @@ import { createTopic } from './topics.mjs'
 const ROUNDS = 31
 const PHASE_SECONDS = 1
 /**
- * The delay before each phase. The phases are very short, so without it the cost of opening or closing an HTTP
+ * The delay before each phase. The phases are very short. Without this delay, the cost of opening or closing an HTTP
  * connection would dominate the p99.
  */
 const SETTLE_SECONDS = 0.2

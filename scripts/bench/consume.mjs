@@ -9,8 +9,8 @@ import { FetchApi } from '../../packages/shared/protocol/dist/messages/fetch.js'
 const FETCH_VERSION = 17
 
 /**
- * Reads the broker's partitions, one fetch at a time. Stops at the end or when `over()` is true. Returns the record
- * count.
+ * Reads the broker's partitions, one fetch at a time. Stops when it reaches the end of the partitions or when `over()`
+ * returns true. Returns the number of records read.
  */
 export async function readAll(connection, { topicId, partitions, partitionBytesMax = 1 << 20, over = () => false }) {
   const offsets = new Map(partitions.map((partition) => [partition, 0]))

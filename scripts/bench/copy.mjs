@@ -119,7 +119,7 @@ async function move(cluster, topic, assignments) {
   )
   const refused = responses[0].partitions.find(({ errorCode }) => errorCode !== 0)
   if (refused !== undefined) throw new Error(`${topic.name} cannot move: ${refused.errorMessage}`)
-  // Wait for the broker that we query to learn about the reassignment.
+  // Wait until the broker that we query has learned about the reassignment.
   await pause(500)
   const deadline = performance.now() + COPY_SECONDS_MAX * 1000
   // oxlint-disable-next-line no-await-in-loop -- until it holds

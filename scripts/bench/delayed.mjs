@@ -79,7 +79,10 @@ async function newQueue(cluster) {
   return { topicId, session: await openShareSession(cluster.ports[0], { groupId, topicId, partitions: [0] }) }
 }
 
-/** Creates a group whose member waits for each record. `during` returns each record's latency in milliseconds. */
+/**
+ * Creates a group with one member that waits for each record. The `during` function returns the latency of each record
+ * in milliseconds.
+ */
 async function promptQueue(cluster, producer) {
   const { session, topicId } = await newQueue(cluster)
   const request = requestOf(topicId, 0, 1)

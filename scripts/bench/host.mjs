@@ -81,7 +81,10 @@ function childrenOf(pid) {
   return pids.trim().split(/\s+/).map(Number)
 }
 
-/** Runs one client per core against that core's broker. Returns the throughput and the CPU time of both sides. */
+/**
+ * Runs one client per core. Each client produces to the broker for that core. Returns the throughput, as well as the
+ * CPU time of the clients and of the brokers.
+ */
 async function produced({ pids, ports }, { replicas, seconds }) {
   const ids = pids.map((_, index) => index + 1)
   const assignments = ids.flatMap((id) => {

@@ -1,4 +1,4 @@
-/** With fewer pairs, the results would agree by chance too often. */
+/** With fewer pairs, it would be too likely that the results agree purely by chance. */
 export const PAIRS_MIN = 5
 
 /**

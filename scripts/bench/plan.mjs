@@ -9,8 +9,8 @@ const RACKS = 5
 const ROUNDS = 3
 
 /**
- * Measures the balancer's planner on 100,000 partitions. Reports how long it takes to plan the next moves, and the
- * longest time for which one step blocks the event loop. Step times include garbage collection.
+ * Measures the balancer's planner on 100,000 partitions. Reports how long it takes to plan the next moves. Also reports
+ * the longest time that a single step blocks the event loop. Step times include garbage collection.
  */
 export function runPlan() {
   return { ...plansFor(5), ...plansFor(100) }

@@ -11,7 +11,7 @@ const PARTITIONS = 64
 const MEMBERS = 4
 /** The assumed consumption rate. The topic is filled with enough records to sustain that rate for the whole run. */
 const RECORDS_PER_SECOND = 100_000
-/** At 100 B each, this many records fill a 16 KiB batch. */
+/** The number of 100-byte records that it takes to fill a 16 KiB batch. */
 const RECORDS_PER_BATCH = 125
 /** The number of keys per partition. The keys are used in rotation. */
 const KEYS = 1000

@@ -93,7 +93,7 @@ function createCertificate(directory) {
   return file
 }
 
-/** Creates several ACLs, one of which authorizes the client. */
+/** Creates several ACLs. The client's own ACLs allow it to use the topic, and the rest are for other users. */
 async function createAcls(connection) {
   const acl = { resourceType: 2, resourcePatternType: 3, host: '*', permissionType: 3 }
   const own = [3, 4].map((operation) => ({ ...acl, resourceName: TOPIC, principal: 'User:ANONYMOUS', operation }))

@@ -36,8 +36,8 @@ export function createTopic(
     }
     const asked = { topics: [topic], timeoutMs: 60_000, validateOnly: false }
     const { errorCode, errorMessage } = (await connection.request(CreateTopicsApi, 7, asked)).topics[0]
-    // Even if the topic already exists, this request may have created it. A broker resends the request to the next
-    // controller if the first controller dies.
+    // Even if the response says that the topic already exists, this request may have created it. A broker resends the
+    // request to the next controller if the first controller dies.
     const exists = errorCode === 0 || errorCode === ErrorCode.TOPIC_ALREADY_EXISTS
     if (!exists) throw new Error(`cannot create ${name}: ${errorMessage}`)
     for (const deadline = performance.now() + LEADERS_MS_MAX; performance.now() < deadline; await pause(50)) {

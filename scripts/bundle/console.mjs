@@ -78,7 +78,9 @@ function runbooks() {
   return readdirSync(directory).map((file) => [file.replace('.md', ''), readFileSync(join(directory, file), 'utf8')])
 }
 
-/** Concatenates uPlot's styles, the frame's styles (sorted by name) and each area's styles into one style sheet. */
+/**
+ * Builds one style sheet by concatenating uPlot's styles, the frame's styles (sorted by name) and each area's styles.
+ */
 function styles() {
   const sheetsIn = (directory) =>
     readdirSync(join(sources, directory), { recursive: true })

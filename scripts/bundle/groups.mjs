@@ -22,15 +22,15 @@ export const groups = [
   { name: 're2js', test: /node_modules\/re2js\//, priority: 1 },
   // Everything needed to parse options, and everything that `gregor dev` needs before it starts brokers.
   { name: 'basics', test: compiled('base/(?:address|format/)', 'server/dev/(?:layout|io/broker-process)') },
-  // This chunk is used by brokers, their threads and the commands. The schema workers share the Protobuf reader with
-  // gRPC.
+  // This chunk is used by the brokers, their threads and the CLI commands. It includes the Protobuf reader, which both
+  // the schema workers and gRPC use.
   { name: 'core', test: new RegExp(`${core.source}|protobufjs/minimal`) },
   // The code of the supervisor process, which starts brokers but is not a broker itself.
   { name: 'host', test: compiled('server/(?:host|server-command)') },
   // The Parquet library is excluded, so that only the export command loads it.
   { name: 'operator', test: compiled('(?:cli|client|admin)/(?!program/|index|commands/export/)') },
-  // The code of a node, excluding gRPC, LevelDB and Prometheus. In-process test clusters need only this chunk, which
-  // halves their load time.
+  // The code of a node, excluding gRPC, LevelDB and Prometheus. In-process test clusters need only this chunk, so they
+  // load in half the time.
   {
     name: 'node',
     test: compiled('server/node/node.js', 'kafka-api/io/kafka-listener', 'rpc/(?:generated|raft-codec)')

@@ -89,7 +89,7 @@ beforeAll(async () => {
 }, 90_000)
 afterAll(() => cluster?.dispose(), 90_000)
 
-test('with ordering by key, every job is accepted or dead-lettered even though workers, leaders and both coordinators are killed', async () => {
+test('when jobs are ordered by key, every job is accepted or dead-lettered, even if workers, leaders and both coordinators are killed', async () => {
   const complaints: string[] = []
   const world = socketWorld({
     layout: cluster.layout,

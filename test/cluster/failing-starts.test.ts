@@ -103,7 +103,7 @@ describe('while a broker is running', () => {
 describe('on the directories of a killed broker', () => {
   beforeAll(() => broker.kill())
 
-  /** A change to the settings or the directories that makes startup fail. */
+  /** A change that makes startup fail. The change affects either the settings or the directories. */
   interface Trouble {
     readonly says: RegExp
     readonly settings?: (at: string) => Settings

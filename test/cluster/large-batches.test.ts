@@ -32,7 +32,7 @@ async function dial(id: number): Promise<RawClient> {
   return client
 }
 
-/** Each partition starts with a different leader. */
+/** Creates a topic in which each partition has a different initial leader. */
 async function createTopic(name: string, partitions: number): Promise<void> {
   const assignments = Array.from({ length: partitions }, (_, partitionIndex) => ({
     partitionIndex,

@@ -20,7 +20,7 @@ const gregor = (args: readonly string[], input?: string): Promise<RunResult> =>
     ...(input === undefined ? {} : { input })
   })
 
-test('a permanently failed broker can be removed, losing only the records that had no other replica', async () => {
+test('a permanently failed broker can be removed, and only the records that had no other replica are lost', async () => {
   await gregor(['topics', 'create', 'single', '-p', '3', '-r', '1'])
   await gregor(['topics', 'create', 'pair', '-p', '3', '-r', '2'])
   for (const topic of ['single', 'pair']) await gregor(['produce', topic], 'a\nb\nc\n')

@@ -65,7 +65,7 @@ async function dial(id: number): Promise<RawClient> {
   return client
 }
 
-/** The first broker in `replicas` leads all partitions. */
+/** Creates a topic in which the first broker in `replicas` is the leader of every partition. */
 async function createTopic(replicas: readonly number[]): Promise<void> {
   const assignments = Array.from({ length: partitions }, (_, partitionIndex) => ({
     partitionIndex,

@@ -1,5 +1,5 @@
-// Tests the check that a migrated node runs after its first start. The cluster must serve all the data that was in
-// Kafka's files.
+// Tests the check that is run on a migrated node after the node first starts. The cluster must serve all the data that
+// was in Kafka's files.
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -101,8 +101,8 @@ test(
       const isLast = record.type === 'partition' && record.partition === 49
       return isLast ? [record, { ...record, partition: PartitionIndex(50) }] : [record]
     })
-    // Corrupt one member's record. Also edit the inventory so that one log appears to have had more records under
-    // Kafka.
+    // Corrupt one member's record. Also edit the inventory so that one log appears to have had more records when Kafka
+    // was running.
     const skipped = modern.find((group) => !isMisplaced(group))!
     const segment = internal.segmentOf(built(), { topic: internal.OFFSETS, owner: skipped })
     const bytes = await readFile(segment)

@@ -93,7 +93,7 @@ describe('gregor migrate', () => {
   let first: Program
   let second: Program
 
-  test('a node that is started on a Kafka directory suggests this command', async () => {
+  test('if a node is started on a Kafka directory, it suggests running this command', async () => {
     expect(await failedStart('1')).toContain('run `gregor migrate --from FILE`')
   })
 

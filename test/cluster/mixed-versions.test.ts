@@ -1,5 +1,5 @@
-// Tests that all brokers agree on the coordinator of every group and transaction, whether they run the second release
-// or the current version.
+// Tests that all brokers agree on the coordinator of every group and transaction, regardless of whether a broker runs
+// the second release or the current version.
 import { UpdateFeaturesApi } from '@gregor/protocol/messages/update-features'
 import { afterEach, expect, test } from '@jest/globals'
 import { activeController, killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
@@ -131,7 +131,8 @@ mixing(
     const controller = await activeController(cluster.layout)
     const [first, second] = [1, 2, 3].filter((id) => id !== controller) as [number, number]
     await replace(first, undefined)
-    // This step creates __share_group_state. Brokers of both versions lead some of its partitions.
+    // This step creates __share_group_state. Some of its partitions are led by brokers of one version, and some by
+    // brokers of the other.
     const shareGroups = names('workers', 20)
     for (const group of shareGroups) await client.setShareOffsets(group, { 0: 3, 1: 4 })
     await coordinatorLoad.round()

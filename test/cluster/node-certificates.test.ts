@@ -101,7 +101,7 @@ describe('a cluster under load', () => {
     await until('broker 1 tells it', () => linesOf(1).some((line) => refusal.test(line)))
   })
 
-  test('loses no records when each node in turn gets a new certificate and is killed', async () => {
+  test('loses no records when the nodes are given new certificates and killed, one at a time', async () => {
     for (const { id } of cluster.layout.brokers) {
       copyFileSync(authority.issue('/CN=node').file, keyStoreOf(id))
       const renewed = /new connections use the new certificate/

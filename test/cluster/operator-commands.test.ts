@@ -45,7 +45,7 @@ async function failure(args: readonly string[], input?: string): Promise<{ code:
 
 /** These tests must run first, because the topics that later tests create have a replica on every broker. */
 describe('draining a broker', () => {
-  test("moves the broker's replicas away and assigns it no new replicas until it is undrained", async () => {
+  test("moves the broker's replicas to other brokers, and assigns no new replicas to the broker until it is undrained", async () => {
     await json(['topics', 'create', 'pairs', '-p', '3', '-r', '2'])
     await json(['produce', 'pairs'], { input: 'a\nb\nc\n' })
     expect(await json(['brokers', 'drain', '3', '--dry-run'])).toMatchObject({ state: 'not draining', stuck: [] })

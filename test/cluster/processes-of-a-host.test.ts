@@ -73,7 +73,7 @@ async function starts(): Promise<Record<string, string>> {
 const pidOf = async (id: number): Promise<number> =>
   Number((await run('pgrep', ['-f', '--', `${file} --of-host ${id}`])).stdout)
 
-test('after a connection produces, it is handed over to one broker but can still fetch the metrics of all brokers', async () => {
+test('once a client produces over a connection, the connection is handed over to one broker, but the client can still use it to fetch the metrics of all brokers', async () => {
   await withAdmin(kafkaClient(bootstrap), (admin) => admin.createTopics({ topics: [{ topic: 'large' }] }))
   const agent = new Agent({ keepAlive: true, maxSockets: 1 })
   const url = `http://127.0.0.1:${adminPort}`

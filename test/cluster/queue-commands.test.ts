@@ -157,7 +157,7 @@ describe('a queue with retries and dead letters', () => {
     expect(await gregor('queue work jobs -n 1', 'cat')).toBe('fails')
   })
 
-  test('redrives a job with two dead letters only once, but still redrives a different job with the same offset', async () => {
+  test('if a job has two dead letters, it is redriven only once, but a different job with the same offset is still redriven', async () => {
     await gregor('queue setup remade')
     const origin = ['group=remade', 'topic=remade', 'partition=0', 'offset=0'].map((one) => `-H __dlq.errors.${one}`)
     await gregor(`queue send dlq.remade old old new ${origin.join(' ')}`)
@@ -251,7 +251,10 @@ test("a worker needs only the Read permission, but `why` shows the leader's deta
   expect((await fetch(`http://${admin}/groups/deliveries?group=alices`)).status).toBe(401)
 })
 
-test.each(['queue setup a,b', 'queue work a,b'])('%s names the flag that sets the missing group', async (line) => {
-  const { stderr } = await attempt(line, line.includes('work') ? { script: 'cat' } : {})
-  expect(stderr).toContain('needs a group name: set --group')
-})
+test.each(['queue setup a,b', 'queue work a,b'])(
+  '%s reports that the group is missing and tells the user which flag to set',
+  async (line) => {
+    const { stderr } = await attempt(line, line.includes('work') ? { script: 'cat' } : {})
+    expect(stderr).toContain('needs a group name: set --group')
+  }
+)

@@ -44,7 +44,10 @@ function start(args: readonly string[]): ChildProcess {
 }
 
 describe('ordering by key', () => {
-  /** Each job logs its start and its end. The first run of the job `open` blocks until `finish` is called. */
+  /**
+   * Each job logs when it starts and when it ends. The first run of the job named `open` blocks until `finish` is
+   * called.
+   */
   async function account(name: string) {
     await gregor(`queue setup ${name} --order key`)
     await gregor(`queue send ${name} --key k open close`)
@@ -124,7 +127,7 @@ describe('redrive', () => {
     )
   const endOf = async (topic: string): Promise<number> => Number((await queues.admin.fetchTopicOffsets(topic))[0]!.high)
 
-  test('compresses a large job and leaves a rejected job for a later run', async () => {
+  test('a large job is compressed, and a job that the broker rejects is left for a later run', async () => {
     await gregor('queue setup large')
     const noise = Array.from({ length: 3000 }, (_, index) => Math.sin(index).toString(36)).join('')
     const jobs = ['before', '{"a":1}'.repeat(1_500_000), noise, 'behind']
@@ -194,7 +197,7 @@ test("`queue send` rejects a delay that exceeds the topic's retention", async ()
   await gregor('queue send later job --delay 6d')
 })
 
-test('`queue redrive` keeps a deliver-at time only if it falls within the retention period, and reports the times that it drops', async () => {
+test('`queue redrive` keeps a deliver-at time only if it falls within the retention period, and reports any deliver-at times that it drops', async () => {
   await gregor('queue setup postponed')
   // The expiry header is invalid, so each job is dead-lettered immediately.
   for (const days of [6, 30]) {

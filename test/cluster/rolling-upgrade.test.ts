@@ -1,5 +1,5 @@
-// Brokers on the first release must work with brokers on the current version, both during an upgrade and during a
-// rollback.
+// Brokers running the first release must interoperate with brokers running the current version, both during an upgrade
+// and during a rollback.
 import { gregorVersion, shareVersion } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { AlterShareGroupOffsetsApi } from '@gregor/protocol/messages/alter-share-group-offsets'

@@ -65,7 +65,7 @@ async function runOtherRegistry(): Promise<() => Promise<void>> {
   }
 }
 
-test('the first schema creates the topic and is immediately visible on all brokers', async () => {
+test('registering the first schema creates the topic, and the schema is immediately visible on all brokers', async () => {
   for (const broker of [1, 2, 3]) expect(await ask(broker, '/subjects')).toEqual([])
   expect(await admin.listTopics()).not.toContain(topic)
   expect(await register(1, 'first')).toEqual({ id: 1 })

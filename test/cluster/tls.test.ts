@@ -44,7 +44,7 @@ const gregor = (args: readonly string[], options: { input?: string; config?: str
   })
 
 describe('a cluster with TLS', () => {
-  test('is accessible with --command-config or its environment variable', async () => {
+  test('the CLI can connect if a client config is given with --command-config or with the equivalent environment variable', async () => {
     const created = await gregor(['topics', 'create', 'secured', '--command-config', clientConfig])
     expect(created).toMatchObject({ code: 0, stderr: '' })
     await gregor(['produce', 'secured'], { config: clientConfig, input: 'one\ntwo\n' })
@@ -73,7 +73,7 @@ describe('a cluster with TLS', () => {
     )
   }, 120_000)
 
-  test('switches new connections to rotated certificates without failing any send', async () => {
+  test('uses rotated certificates for new connections, and no send fails during the rotation', async () => {
     const identity = readFileSync(alice.file, 'utf8')
     const ca = readFileSync(authority.file, 'utf8')
     const kafka = new Kafka({

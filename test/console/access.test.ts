@@ -119,7 +119,7 @@ test('adds a user, grants write permission, warns before revoking the permission
   await writeAs('alice', password)
 })
 
-test('users who change their own password can still see the new password after the logout, and a deleted user can be recreated', async () => {
+test('a user who changes their own password can still see the new password after being logged out, and a deleted user can be recreated', async () => {
   const old = await addUser('bob')
   await post('/admin/v1/acls', { acls: [{ principal: 'bob', operation: 'Write', resource: 'topic', name: 'orders' }] })
   expect((await post('users', { name: 'bob' })).status).toBe(409)

@@ -71,7 +71,7 @@ test('a user without permissions sees which permission is missing, and does not 
   }
 })
 
-test('the settings for the theme and keyboard shortcuts persist, and small screens get a menu', async () => {
+test('the theme setting and the keyboard shortcut setting persist, and small screens get a menu', async () => {
   const page = await openAs('admin')
   await page.keyboard.press('?')
   await page.getByRole('dialog').waitFor()

@@ -133,7 +133,7 @@ test("uses the schema context of the topic's subject to decode and copy records"
   expect(json).toMatchObject({ moves: [{ next: { key: '"ada"' } }] })
 })
 
-test('the previous offsets, including unset ones, survive the loss of the broker that performed the reset', async () => {
+test('the previous offsets (including any that were unset) are not lost if the broker that performed the reset fails', async () => {
   await orders.commit('survivor', [5])
   const forth = await ask('group/preview?id=survivor', { json: { to: 'latest', topic: 'orders' } })
   await ask('group/offsets?id=survivor', { json: forth.json })

@@ -225,7 +225,7 @@ describe('writing', () => {
   })
 })
 
-test('a live tail misses no records even if it is paused or hidden, a broker fails, or a burst arrives', async () => {
+test('a live tail misses no records when it is paused or hidden, when a broker fails, or when a burst of records arrives', async () => {
   const page = await open('clicks?from=live')
   const setHidden = (isHidden: boolean) =>
     page.evaluate(`Object.defineProperty(document, 'hidden', { value: ${isHidden}, configurable: true })

@@ -17,7 +17,10 @@ const SETUP_TIMEOUT_MS = 1_500_000
 let kafka: KafkaDirectories
 let store: TestStore
 const subjects = new Map<string, Subject>()
-/** The background task of each event's cluster. If a task fails, its promise resolves with the error. */
+/**
+ * Each event has its own cluster, and this map holds the background task of each cluster. If a task fails, its promise
+ * resolves with the error.
+ */
 const outcomes = new Map<string, Promise<unknown>>()
 
 async function startSubject(event: string): Promise<Subject> {

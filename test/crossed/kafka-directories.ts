@@ -34,8 +34,8 @@ export async function fillKafka(): Promise<KafkaDirectories> {
   const first = await freePortRange(9)
   const ports = { kafka: first, rpc: first + 3, admin: first + 6 }
   const layout = layOutCluster({ host: '127.0.0.1', folder, count: 3, ports })
-  // All nodes stop at the same time, so there is no quorum to approve a controlled shutdown. The timeouts are also long
-  // enough for three JVMs to start.
+  // All nodes stop at the same time, so there is no quorum to approve a controlled shutdown. These settings also make
+  // the timeouts long enough for three JVMs to start.
   await writeConfigs(layout, {
     'controlled.shutdown.enable': 'false',
     'initial.broker.registration.timeout.ms': String(START_TIMEOUT_MS)

@@ -31,7 +31,10 @@ export abstract class State {
     return this.client.createTopic(this.topic, { partitions: [[1, 2, 3]], configs: this.configs })
   }
 
-  /** Writes records and waits until they reach this state, for example until they are uploaded or compacted. */
+  /**
+   * Writes records and waits until they reach the state that this class represents. For example, it may wait until they
+   * are uploaded or compacted.
+   */
   abstract fill(label: string): Promise<void>
 
   /** Waits for background work that the broker does only every few minutes. */
@@ -154,7 +157,7 @@ export class Transactional extends State {
 
 const jobName = ({ value }: Entry): string => value!.split(' ')[0]!
 
-/** The workers leave the last 40 jobs unprocessed. They catch up only during a check. */
+/** The workers leave the last 40 jobs unprocessed, and process them only when `check` runs. */
 export class Queue extends State {
   #delivered = new Set<string>()
   #accepted = new Set<string>()

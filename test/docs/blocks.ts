@@ -9,8 +9,8 @@ export interface Block {
    */
   readonly backgroundUntil: string | undefined
   /**
-   * Set by `<!-- elsewhere: WHERE -->`. The block is skipped, because it needs something that this machine may not
-   * have.
+   * Set by `<!-- elsewhere: WHERE -->`. A block with this marker is skipped, because it needs something that this
+   * machine may not have.
    */
   readonly elsewhere: string | undefined
   /** Set by `<!-- exit code: N -->`. Defaults to 0. */

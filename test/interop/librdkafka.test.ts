@@ -26,7 +26,7 @@ async function script(name: string, ...args: string[]): Promise<unknown> {
 }
 
 describe('librdkafka', () => {
-  test('an idempotent producer round-trips keys, headers and nulls in per-key order with every codec', async () => {
+  test('keys, headers and nulls from an idempotent producer round-trip with every codec, and the order is preserved for each key', async () => {
     const whole = { failed: 0, seen: 3000, nulls: 30 }
     expect(await script('codecs.py')).toEqual({ none: whole, gzip: whole, snappy: whole, lz4: whole, zstd: whole })
   })

@@ -77,8 +77,8 @@ async function librdkafka(name: string): Promise<unknown> {
 }
 
 /**
- * Writes a record and then consumes as a group member until that record arrives. Returns the records that the group
- * read.
+ * Writes a record and then consumes as a group member until that record arrives. Returns all records that were
+ * consumed.
  */
 async function withKafkajs(name: string): Promise<string[]> {
   const kafka = kafkaClient(bootstrap)

@@ -67,8 +67,8 @@ function librdkafka(group: string, topic: string, ...settings: string[]): Member
 }
 
 /**
- * The other clients use the range assignor, which kafkajs does not provide. kafkajs always uses the version 0 format,
- * regardless of the version number.
+ * The other clients use the range assignor, but kafkajs does not provide one. Note that kafkajs always uses the version
+ * 0 format, no matter which version number is specified.
  */
 const range: PartitionAssigner = ({ cluster: known }): Assigner => ({
   name: 'range',

@@ -93,8 +93,8 @@ function* questionsFor({ topicId }: Side, api: ServedApi): Generator<Question> {
 }
 
 /**
- * AlterConfigs cannot set logger levels. Apache Kafka returns this error to any client. Gregor reveals nothing about a
- * config unless the client is allowed to change that config.
+ * AlterConfigs cannot set logger levels. Apache Kafka reports that error to any client that tries. Gregor, in contrast,
+ * reveals nothing about a config unless the client is allowed to change that config.
  */
 function asksForLoggers(api: ServedApi, { resources }: Message): boolean {
   const [resource] = (resources ?? []) as readonly Message[]

@@ -80,7 +80,7 @@ describe.each(['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'])('with %s', (mechanism
     await expect(kafkajsLogin(mechanism, 'guess')).rejects.toThrow(refused)
   })
 
-  test('the gregor command authenticates with valid credentials and prints the reason for a failure', async () => {
+  test('the gregor command authenticates if the credentials are valid, and prints the reason if authentication fails', async () => {
     const gregor = (file: string) =>
       run('node', ['bin/gregor.cjs', 'brokers', '--bootstrap', cluster.bootstrap, '--command-config', file])
     expect(await gregor(await clientFile(mechanism))).toMatchObject({ code: 0 })
@@ -89,7 +89,7 @@ describe.each(['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'])('with %s', (mechanism
   })
 })
 
-test('librdkafka authenticates with a token that it fetches, and prints the reason for a failure', async () => {
+test('librdkafka fetches a token and authenticates with it, and prints the reason if authentication fails', async () => {
   const logIn = async (audience: string): Promise<unknown> => {
     const python = process.env['GREGOR_PYTHON'] ?? 'python3'
     const script = fileURLToPath(new URL('librdkafka/oidc.py', import.meta.url))
@@ -120,7 +120,7 @@ test('a user added with kafka-configs can still authenticate after the first bro
   await cluster.ready(60_000)
 }, 180_000)
 
-test('a token created with kafka-delegation-tokens is valid until the tool is used to expire it', async () => {
+test('a token that is created with kafka-delegation-tokens stays valid until it is expired with the same tool', async () => {
   const admin = ['--bootstrap-server', cluster.bootstrap, '--command-config', await clientFile('SCRAM-SHA-512')]
   const tokens = (...args: string[]) =>
     runKafkaTool('org.apache.kafka.tools.DelegationTokenCommand', [...admin, ...args])

@@ -15,7 +15,7 @@ beforeAll(async () => {
 }, 90_000)
 afterAll(() => cluster?.dispose())
 
-test('confluent-kafka for Python writes and reads every format on topics that require schemas', async () => {
+test('confluent-kafka for Python writes and reads records in every format, using topics that require schemas', async () => {
   const script = fileURLToPath(new URL('librdkafka/serializers.py', import.meta.url))
   const { stdout } = await runOk(
     process.env['GREGOR_PYTHON'] ?? 'python3',

@@ -172,8 +172,8 @@ describe.each(kafkaVersions)('KafkaShareConsumer %s', (version) => {
     const queue = await newQueue(version, { partitions: 2 })
     const members = await Promise.all([1, 2, 3].map(() => queue.join(limitedTo(10))))
     await queue.send(...numbers(200).map((value) => ({ value, partition: Number(value) % 2 })))
-    // No member acknowledges anything until all three hold records. This proves that two members read the same
-    // partition.
+    // No member acknowledges anything until all three members are holding records. This proves that two members read
+    // the same partition.
     const held = await Promise.all(members.map((member) => member.take()))
     const done = held.flat()
     const accept = (record: Delivery) => (done.push(record), 'ACCEPT' as const)
@@ -395,7 +395,7 @@ test('after the leader dies, accepted records stay accepted and acquired records
   for (const member of members) {
     await member.acknowledge('ACCEPT')
     expect(await member.commitSync()).not.toEqual(['ok'])
-    // The broker saves the state only when a lock is released, so it does not count the delivery that was in progress.
+    // The broker saves the state only when a lock is released, so the delivery that was in progress is not counted.
     expect(tries(await finish(member, atLeast(2)))).toEqual(['released#2', 'held#1'])
   }
 })

@@ -156,8 +156,8 @@ describe('a share group with a member', () => {
       expect(ofPartition[0]!.key).toMatchObject({ type: 0, data: { groupId: 'workers' } })
       const released = { firstOffset: 4, lastOffset: 5, deliveryState: 0, deliveryCount: 1 }
       const accepted = { firstOffset: 6, lastOffset: 9, deliveryState: 2 }
-      // This record is not necessarily the last. The member may have prefetched the released records, in which case
-      // their locks expire.
+      // This state record is not necessarily the last one. The member may have prefetched the released records, and in
+      // that case the locks on those records expire.
       expect(ofPartition.map(({ value }) => value?.data)).toContainEqual(
         expect.objectContaining({
           startOffset: 4,
@@ -214,7 +214,7 @@ describe('a share group with a member', () => {
       expect(await startOffsets()).toEqual(stored)
     })
 
-    test('after a reset, the next member receives the finished records again', async () => {
+    test('after a reset, records that were already finished are redelivered to the next member', async () => {
       const next = await members.join('workers', ['orders'])
       const polls = await next.work((seen) => seen.length >= 4)
       await next.close()

@@ -29,7 +29,7 @@ const coordinators: readonly { topic: string; prefix: string; codec: Codec; type
   { topic: '__share_group_state', prefix: 'share', codec: shareStateCodec, types: 2 }
 ]
 
-/** The record types of streams groups, and a cache record that only Kafka 4.0 writes. */
+/** Matches the record types used by streams groups, as well as a cache record that only Kafka 4.0 writes. */
 const ignoredTypes = /^(?:Streams|ConsumerGroupPartitionMetadata)/
 
 /** Gregor ignores these fields when it reads them, and it never writes them. */
@@ -183,7 +183,7 @@ describe.each(kafkaVersions)('Kafka %s', (kafkaVersion) => {
   )
 })
 
-/** `apply` makes Kafka write a record and then replays that record. Unspecified fields get random values. */
+/** `apply` has Kafka write a record, and then `apply` replays that record. Unspecified fields get random values. */
 async function checkMetadata(
   { image }: MetadataReplay,
   apply: (name: string, fixed?: Fields) => Promise<Fields>

@@ -117,7 +117,7 @@ async function transactions(...args: string[]): Promise<string> {
   return (await runKafkaTool(tool, ['--bootstrap-server', cluster.bootstrap, ...args])).stdout
 }
 
-/** Splits a table into rows and columns, without its header. */
+/** Splits a table into rows and columns. The header is omitted. */
 const rows = (table: string): string[][] =>
   table
     .trim()

@@ -71,7 +71,7 @@ describe('transactions', () => {
     expect(await copied).toEqual(right(600))
   })
 
-  test('the Java client commits, and kafka-transactions shows the transaction', async () => {
+  test('a transaction committed by the Java client shows up in kafka-transactions', async () => {
     const server = `--bootstrap-server ${cluster.bootstrap}`
     const perf =
       '--topic java-transactions --num-records 2000 --record-size 100 --throughput -1 --transactional-id perf ' +

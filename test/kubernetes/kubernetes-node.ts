@@ -6,7 +6,7 @@ import { run, runOk, type RunResult } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
 
-/** The timeout for all waiting in this file. It expires only if something hangs. */
+/** The timeout for every wait in this file. It expires only if something hangs. */
 export const TIMEOUT_MS = 400_000
 const namespaces = ['--net', '--mount', '--uts', '--pid', '--fork', '--mount-proc', '--kill-child']
 

@@ -133,7 +133,7 @@ test('the disruption budget blocks a second eviction until the first broker has 
   await expectToSurviveKillOf('gregor-0')
 })
 
-test('the recover-quorum file restores a cluster in which two pods lost their volumes', async () => {
+test('creating the recover-quorum file restores a cluster in which two pods have lost their volumes', async () => {
   await node.kubectl('cordon node')
   await node.kubectl('delete pod gregor-1 gregor-2')
   for (const pod of ['gregor-1', 'gregor-2']) {

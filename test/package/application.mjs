@@ -1,5 +1,6 @@
-// An application with an embedded broker. It writes a record, reads it back, and stops the broker. It then prints the
-// record and any resources that the broker leaked. The arguments are a directory and a free port.
+// An application with an embedded broker. The application writes a record, reads it back, and stops the broker. It then
+// prints the record, along with any resources that the broker leaked. It takes a directory and a free port as
+// arguments.
 import { join } from 'node:path'
 import process from 'node:process'
 import { startBroker } from 'gregor'

@@ -101,7 +101,7 @@ describe('two log dirs', () => {
     }
   )
 
-  /** Simulates the loss of a topic's only replica. Replaces broker 1's second disk with an empty one. */
+  /** Simulates the loss of a topic's only replica by replacing broker 1's second disk with an empty disk. */
   async function loseOnlyReplica(site: Site, { topic }: Ledger): Promise<void> {
     await moveToDisk(site, topic, [1], secondDisk(site, 1))
     await site.stop(1)

@@ -103,7 +103,7 @@ async function untilCaughtUp(ids: readonly number[]): Promise<void> {
 }
 
 /**
- * Kills the active controller. It then checks that the cluster still accepts metadata changes and writes, and that it
+ * Kills the active controller. Then checks that the cluster still accepts writes and metadata changes, and that it
  * serves every record.
  */
 async function expectWhole(voters: readonly number[], brokers = voters): Promise<void> {

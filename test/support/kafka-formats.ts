@@ -45,7 +45,7 @@ export class KafkaFormats {
     return JSON.parse(line) as Result
   }
 
-  /** Returns the schemas in the jar that contains the given class. */
+  /** Finds the jar that contains the given class, and returns the schemas in that jar. */
   async schemas(className: string): Promise<Schema[]> {
     const texts = await this.call<string[]>('schemas', className)
     return texts.map((text) => JSON.parse(text.replaceAll(/^\s*\/\/.*$/gm, '')) as Schema)

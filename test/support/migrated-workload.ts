@@ -19,8 +19,8 @@ const groupFates = {
 }
 
 /**
- * While the cluster runs Kafka, every producer commits offset 3. Each producer that is not idle then sends offset 5 in
- * a transaction that it leaves open.
+ * While the cluster is still running on Kafka, every producer commits offset 3. Each producer that is not idle then
+ * sends offset 5 in a transaction and leaves that transaction open.
  */
 const producerFates = {
   idle: { values: ['first', 'last'], offset: 3 },
@@ -45,9 +45,9 @@ function namesOf<Fate extends string>(fates: Record<Fate, unknown>, kind: string
 }
 
 /**
- * Groups, transactions and share groups in a cluster that the second release migrated from Kafka. That release looked
- * in the wrong partition for about half of this state. The tests expect the same results as in a cluster without the
- * bug.
+ * Groups, transactions and share groups in a cluster that was migrated from Kafka by Gregor's second release. That
+ * release had a bug that made it look in the wrong partition for about half of this state. The tests expect the same
+ * results as in a cluster without the bug.
  */
 export class MigratedWorkload {
   readonly #client: CoordinatorClient
@@ -56,7 +56,7 @@ export class MigratedWorkload {
   readonly #shareGroups: [string, keyof typeof shareFates][]
   readonly #instances = new Map<string, Producer>()
 
-  /** Creates `count` names for each scenario. Group scenarios get four times as many names. */
+  /** Creates `count` names for each scenario. Scenarios that involve groups get four times as many names. */
   constructor(client: CoordinatorClient, count: number) {
     this.#client = client
     this.#groups = namesOf(groupFates, 'readers', 4 * count)
@@ -81,7 +81,7 @@ export class MigratedWorkload {
     for (const [group] of this.#shareGroups) await client.setShareOffsets(group, { 0: 3, 1: 4 })
   }
 
-  /** Counts the groups that have no offsets, among those that the test has not used. */
+  /** Counts how many of the groups that the test has not used have no offsets. */
   async countLostGroups(): Promise<number> {
     let count = 0
     for (const [group, fate] of this.#groups) {

@@ -71,8 +71,8 @@ export async function freePorts(count: number): Promise<number[]> {
 
 /**
  * Reserves ports for one listener of a `gregor server` that runs `count` processes. Returns the first port. The ranges
- * are kept far apart. If two listeners had nearby ports, the processes would use every second or third port
- * (port-step.ts).
+ * are kept far apart, because if two listeners had nearby ports, the processes would use only every second or third
+ * port (port-step.ts).
  */
 export async function freePortsOfHost(count: number): Promise<number> {
   for (;;) {
@@ -83,7 +83,10 @@ export async function freePortsOfHost(count: number): Promise<number> {
 
 /** By default, a broker listens for other nodes on its client port plus this offset. */
 const PEER_PORT_OFFSET = 10_000
-/** On Linux, the kernel can assign any port from this number upward to an outgoing connection at any time. */
+/**
+ * On Linux, the kernel can assign any port at or above this number to an outgoing connection, and it can do so at any
+ * time.
+ */
 const FIRST_EPHEMERAL_PORT = 32_768
 
 /** Returns a free client port. The inter-node port that is derived from it is free too. */

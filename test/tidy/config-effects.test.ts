@@ -14,7 +14,7 @@ const doesNothing = ({ ignored, unsupported }: ConfigKey): boolean => ignored ==
 const known = new Set(keys.map(({ name }) => name))
 const effective = new Set(keys.filter((key) => !doesNothing(key)).map(({ name }) => name))
 
-/** Maps each config key to the file that has a test whose title starts with that key. */
+/** Maps each config key to the file that contains its test. The title of that test starts with the key. */
 const shown = new Map<string, string>()
 for (const { path, text } of testFiles()) {
   for (const [, , title = ''] of text.matchAll(/(?:\btest\(|\)\()\s*(['"`])(.*?)\1,/g)) {
@@ -27,6 +27,6 @@ test('every config key that has an effect has a test for that effect', () => {
   expect([...effective].filter((name) => !shown.has(name))).toEqual([])
 })
 
-test('no test title starts with a key that is unknown or has no effect', () => {
+test('no test title starts with an unknown config key or with a config key that has no effect', () => {
   expect([...shown].filter(([name]) => !effective.has(name))).toEqual([])
 })

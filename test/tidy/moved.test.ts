@@ -17,11 +17,11 @@ test.each([
   ['the pairs agree on the direction but not on the size', [0.5, 0.99, 0.98, 0.7, 0.97], false],
   ['nothing changes', [1, 1, 1, 1, 1], false],
   ['there are only four pairs', [0.5, 0.5, 0.5, 0.5], false]
-])('decides whether a metric changed when %s', (_, ratios, expected) => {
+])('correctly decides whether a metric has changed, given that %s', (_, ratios, expected) => {
   expect(hasMoved(ratios)).toBe(expected)
 })
 
-test('a change of twice the noise level is usually detected, but noise alone is rarely reported', () => {
+test('a change that is twice as large as the noise is usually detected, but noise alone is rarely reported as a change', () => {
   const random = seededRandom()
   /** The sum of three uniform draws is nearly normal. It is scaled to a standard deviation of 1. */
   const noise = () => (random.int(1000) + random.int(1000) + random.int(1000)) / 500 - 3

@@ -33,7 +33,7 @@ const figures = {
 }
 
 describe('the scaling page', () => {
-  test('has text and plots that match the stored measurements', () => {
+  test('the text and the plots match the stored measurements', () => {
     expect(benchScale('--check')).toEqual({ status: 0, errors: '' })
   })
 
@@ -78,7 +78,7 @@ describe('the scaling page', () => {
       }
     )
 
-    test('the check fails if a plot was edited by hand or belongs to no experiment', () => {
+    test('the check fails if a plot was edited by hand or does not belong to any experiment', () => {
       expect(benchScale('--check', '--out', directory).status).toBe(0)
       appendFileSync(join(directory, 'plots', 'record-size.svg'), '<!-- better -->')
       writeFileSync(join(directory, 'plots', 'of-old.svg'), '<svg/>')

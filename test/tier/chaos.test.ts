@@ -94,7 +94,8 @@ function treatInTurn(treatments: readonly Treatment[]): () => number {
 test('brokers serve clients while the bucket is missing and start using it once it exists', async () => {
   await until('the log names the cause', () => said(/cannot use the bucket: the bucket cold does not exist/))
   await writesGoOn()
-  // The proxy sends the request that writes the marker twice, so the store responds that the marker already exists.
+  // The request that writes the marker is sent twice by the proxy, so the store responds that the marker already
+  // exists.
   proxy.treat = twice
   await until('a broker has the bucket', () => said(/the bucket is ready/), 90_000)
 })
@@ -215,8 +216,8 @@ function killAtFirstDeletion(): Promise<number> {
   })
 }
 
-// Every partition has had a leader change since the last delayed upload. Otherwise, the leaders would need 15 minutes
-// to find the objects from those uploads.
+// The leader of every partition has changed since the last delayed upload. Without that change, the leaders would need
+// 15 minutes to find the objects that the delayed uploads created.
 test('retention deletes every object even if the leader is killed partway through', async () => {
   await killBroker(cluster, 3)
   await startAgain(3)

@@ -201,14 +201,14 @@ describe('a topic with 90% of its records in the bucket', () => {
     }
   })
 
-  test('a new replica copies only the records that are not in the bucket but serves all records once it is the leader', async () => {
+  test('a new replica copies only the records that are not in the bucket, but it serves all records once it becomes the leader', async () => {
     await moveTo(topic, 3)
     expect(await localSegments(topic, 3)).toHaveLength(1)
     expect(await kcat(topic.name, '-o', 'beginning')).toEqual(levels[1]![1])
   })
 })
 
-test('a new replica skips records that are in the bucket even if its leader still has them locally', async () => {
+test('a new replica does not copy records that are already in the bucket, even if the leader still has them locally', async () => {
   const { topic } = await filled('all-local', -2)
   expect(await localSegments(topic, 1)).toHaveLength(20)
   await moveTo(topic, 3)

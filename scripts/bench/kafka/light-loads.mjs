@@ -88,8 +88,8 @@ export class LightRuns {
 }
 
 /**
- * Waits until all three brokers have in-sync replicas, so that topics that are created later get evenly distributed
- * leaders.
+ * Waits until all three brokers have in-sync replicas, so that the leaders of any topics created later are evenly
+ * distributed.
  */
 export async function waitForBrokers(cluster) {
   await eventually(async () => isInSync(cluster, await createTopic(cluster, { name: 'ready', partitions: 1 })))

@@ -16,8 +16,8 @@ const stored = { ...small, records: 3_000_000 }
 const jobs = { ...small, topic: 'jobs', partitions: 64, members: 4 }
 
 /**
- * Each `measure` function returns metrics by name. It receives the result of `ceiling`, which runs against no-op
- * brokers.
+ * Each `measure` function returns its metrics, keyed by name. The function is passed the result of `ceiling`, which
+ * runs against no-op brokers.
  */
 export const loads = {
   produce100: fullSpeed('100 B', small),
@@ -42,7 +42,7 @@ export const loads = {
   }
 }
 
-/** A new share group reads 64 partitions in each run. */
+/** In each run, a new share group reads 64 partitions. */
 export const shareLoad = {
   measure: async (cluster) => {
     const group = await createShareGroup(cluster, { name: jobs.topic, partitions: jobs.partitions })
@@ -95,8 +95,8 @@ export async function warmUpShare({ kafka, gregor }) {
 }
 
 /**
- * Measures a new cluster's startup time and idle memory. If `failover` is set, also kills a leader and measures how
- * long writes pause.
+ * Measures a new cluster's startup time and its memory usage when idle. If `failover` is set, also kills a leader and
+ * measures how long writes are paused.
  */
 export async function lifeOfCluster(start, failover) {
   const cluster = await start()

@@ -10,8 +10,8 @@ const RECORD_BYTES = 100
 const RECORDS_IN_BATCH_MAX = batchOf(RECORD_BYTES).count
 const WARM_RATE = 20_000
 /**
- * A rate is considered too high if the delay of the last record exceeds two limits. This one is a fraction of the run's
- * duration, and the next constant is a number of seconds.
+ * A rate is considered too high if the delay of the last record exceeds both of the following limits. The first limit
+ * is a fraction of the run's duration, and the second is a number of seconds.
  */
 const LATE_PART_MAX = 0.05
 const LATE_SECONDS_MAX = 0.5

@@ -5,8 +5,8 @@ import { encodeProduce, sendProduce } from '../produce.mjs'
 import { connectToLeader } from '../topics.mjs'
 
 /**
- * Stops all brokers with a signal and restarts them. Returns the seconds between launching the processes and the first
- * successful acks=all write to the first partition of `topic`.
+ * Stops all brokers with a signal and restarts them. Returns the number of seconds from the launch of the processes
+ * until the first successful acks=all write to the first partition of `topic`.
  */
 export async function restart(cluster, topic, signal) {
   await cluster.end(signal)

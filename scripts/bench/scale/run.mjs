@@ -41,8 +41,8 @@ export async function runExperiment(experiment, { seconds, idleSeconds, pointsMa
 }
 
 /**
- * `reached` rejects on timeout or cancellation. From then on, `check` throws. It also throws once `clear` has been
- * called.
+ * `reached` rejects on timeout or cancellation, and from then on `check` throws. `check` also throws once `clear` has
+ * been called.
  */
 function stopAfter(seconds, signal) {
   const stop = new AbortController()

@@ -46,7 +46,10 @@ export function writeLarge(topic, progress) {
   )
 }
 
-/** Fills the cache of every partition. At the steady rate that takes over 20 minutes, and would look like a leak. */
+/**
+ * Fills the cache of every partition. At the steady rate, filling the caches would take over 20 minutes and would look
+ * like a leak.
+ */
 export async function fillCaches(topic, progress) {
   const producers = await openPacedProducers(topic, { clients: 4, recordBytes: 8000 })
   const { length } = await producers.write(15_000, 1000)

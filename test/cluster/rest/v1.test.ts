@@ -65,7 +65,7 @@ describe('writing', () => {
     expect(await curl.records('copy')).toEqual(await curl.records('original'))
   })
 
-  test("preserves the type of a line's value when a schema is used", async () => {
+  test('the value on each line keeps its type when a schema is used', async () => {
     await curl.createTopic('mixed')
     await curl.post('/subjects/mixed-value/versions', { schema: '["int","string"]' })
     await write('mixed?lines=records&schema=latest', '{"value":"42"}\n{"value":42}\n{"value":null}', lines)
@@ -260,7 +260,7 @@ describe('a queue', () => {
     expect((await groupOf('slow')).lag).toBe('1')
   })
 
-  test('waiting workers share one group member, which has no partitions and leaves after the workers disconnect', async () => {
+  test('waiting workers share one group member; that member has no partitions, and it leaves the group after the workers disconnect', async () => {
     await curl.createTopic('rush', 2)
     const url = `${curl.url}/v1/queues/rush/take?topic=rush&wait=60s`
     const takes = Array.from({ length: 12 }, () => http(url, { method: 'POST' }))

@@ -93,7 +93,7 @@ describe('writing', () => {
 })
 
 describe('a consumer instance', () => {
-  test('returns records on the first read and commits them when the instance is read again or deleted', async () => {
+  test('returns records on the first read, and commits their offsets on the next read or when the instance is deleted', async () => {
     await curl.createTopic('first')
     await write('first', 1, 2, 3)
     const subscribed = async () => {

@@ -57,7 +57,7 @@ test('every route round-trips a decimal that is sent as a number, and rejects a 
   expect(standard.json[0].value).toBe('09')
 })
 
-test('null means a tombstone in v2 and v3, but every route can encode an explicit null union branch', async () => {
+test('a plain null is written as a tombstone in v2 and v3, but the null branch of a union can be selected explicitly on every route', async () => {
   await curl.createTopic('nulls')
   const id = await register('nulls-value', ['null', 'long'])
   const { length } = await writeEverywhere('nulls', id, '{"null":null}')
@@ -136,7 +136,7 @@ describe('records written by other producers', () => {
 describe('a schema with rules', () => {
   const hide = { name: 'hide', kind: 'TRANSFORM', mode: 'WRITEREAD', type: 'ENCRYPT', tags: ['PII'] }
 
-  test('no route uses the schema for encoding, and records with the schema are flagged when they are read', async () => {
+  test('cannot be used to encode records on any route, and records that already use it are flagged when they are read', async () => {
     await curl.createTopic('patients')
     const id = await register('patients-value', '"string"', { ruleSet: { domainRules: [hide] } })
     for (const text of await writeEverywhere('patients', id, '"clear"')) expect(text).toContain('does not run rules')

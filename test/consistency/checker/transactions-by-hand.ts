@@ -77,7 +77,10 @@ export const goodTransactions: readonly (readonly [string, Partial<History>])[] 
   ['a commit has an unknown outcome, and its records are absent', unknown([], [])]
 ]
 
-/** Each entry consists of a history with exactly one fault and the anomaly that the checker must report for it. */
+/**
+ * Each entry has a history that contains exactly one fault, along with the anomaly that the checker must report for
+ * that history.
+ */
 export const badTransactions: readonly (readonly [AnomalyKind, string, Partial<History>])[] = [
   [
     'aborted-read',

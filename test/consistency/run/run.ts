@@ -187,7 +187,7 @@ class Run {
     await this.#writesGoOn(healMs)
   }
 
-  /** Waits until a batch that was sent after this call has been acknowledged in every partition. */
+  /** Waits until every partition has acknowledged a batch that was sent after this call. */
   async #writesGoOn(timeoutMs: number): Promise<void> {
     const { sends } = this.#history
     const nowMs = performance.now()
@@ -203,7 +203,7 @@ class Run {
   }
 
   /**
-   * Waits until all records have been acknowledged and read, and lets the groups check their results. It then stops the
+   * Waits until all records have been acknowledged and read, and lets the groups check their results. Then stops the
    * brokers and reads their disks.
    */
   async #comeToRest({ load, transactions, groups }: Workloads): Promise<void> {

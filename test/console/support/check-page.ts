@@ -10,8 +10,8 @@ const wcag = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa']
 const colours = ['color-contrast', 'link-in-text-block']
 
 /**
- * Themes change only the colors, so all other rules are checked only once per width. The last variant stays active
- * afterwards.
+ * Themes change only the colors, so the rules that do not involve color are checked just once per width. The last
+ * variant stays active after the check.
  */
 const looks = [
   { colorScheme: 'light', width: 320, rules: colours },

@@ -20,7 +20,7 @@ export async function pressOn(target: Locator, key = 'Enter'): Promise<void> {
   await target.page().keyboard.press(key)
 }
 
-/** Presses Tab until a field has focus, and then replaces its text. */
+/** Presses Tab until the given field has focus, and then replaces the field's text. */
 export async function typeInto(target: Locator, text: string): Promise<void> {
   await pressOn(target, 'ControlOrMeta+a')
   await target.page().keyboard.insertText(text)

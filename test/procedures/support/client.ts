@@ -19,7 +19,7 @@ export interface TopicSpec {
   readonly configs?: Configs
 }
 
-/** The timeout for all waiting. It expires only if a test hangs. */
+/** The timeout for every wait. It expires only if a test hangs. */
 export const TIMEOUT_MS = 180_000
 const ATTEMPT_TIMEOUT_MS = 15_000
 const coordinatorTypes = { group: 0, transaction: 1 }

@@ -95,7 +95,7 @@ export class Ledger {
   }
 
   /**
-   * Allows all entries except the first `count` to be lost. The surviving entries must still be at their original
+   * Allows any entry after the first `count` entries to be lost. The surviving entries must still be at their original
    * offsets.
    */
   acceptLossAfter(count: number): void {

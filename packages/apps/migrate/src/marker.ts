@@ -24,7 +24,7 @@ export const nestedDirectory = (kafkaDirectory: string): string => join(resolve(
 export interface BorrowedSegment {
   /** Path relative to the log directory. */
   readonly path: string
-  /** The number of bytes of the file that Gregor uses. */
+  /** The number of bytes in this file that Gregor uses. */
   readonly bytes: number
   readonly endOffset: number
   readonly inode: string
@@ -45,7 +45,10 @@ export interface Origin {
   readonly voters: readonly string[]
 }
 
-/** `origin` is added last. It is written to the metadata directory's marker file once everything else is durable. */
+/**
+ * `origin` is added last. It is written to the marker file in the metadata directory only after everything else is
+ * durable.
+ */
 export interface Marker {
   readonly origin?: Origin
   readonly borrowed?: readonly BorrowedSegment[]

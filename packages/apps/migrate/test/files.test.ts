@@ -76,7 +76,7 @@ describe('the files of a log', () => {
     expect(await host.files('t-0', '.log')).toEqual(['0.log linked', '2.log own', '4.log own'])
   })
 
-  test('are copied without the indexes after the recovery point if Kafka was killed, so that Gregor runs recovery', async () => {
+  test('are copied, but if Kafka was killed, the indexes past the recovery point are left out so that Gregor runs recovery', async () => {
     await withLog({ recoveryPoint: 2 }, { ended: 'killed' })
     await appendFile(inLog(4, '.log'), 'torn')
     expect((await host.migrate()).notes).toContain('Kafka was killed on this node')
@@ -86,14 +86,14 @@ describe('the files of a log', () => {
     expect([await checkpoint('recovery-point-offset-checkpoint'), (await start())?.run?.wasKilled]).toEqual([2, true])
   })
 
-  test('exclude a producer snapshot that Gregor would mistake for the end of the log', async () => {
+  test('do not include a producer snapshot that Gregor would mistake for the end of the log', async () => {
     await withLog()
     for (const offset of [5, 7]) await writeFile(inLog(offset, '.snapshot'), 'producers')
     await host.migrate()
     expect(await host.files('t-0', '.snapshot')).toEqual(['2.snapshot linked', '4.snapshot own', '6.snapshot own'])
   })
 
-  test('exclude leftovers from compaction and deletion', async () => {
+  test('files left over from compaction or deletion are not migrated', async () => {
     await withLog()
     for (const suffix of ['.log.cleaned', '.log.swap', '.log.deleted', '.index.deleted'])
       await writeFile(inLog(0, suffix), 'x')
@@ -151,7 +151,7 @@ describe("Gregor's directories", () => {
     expect(settings()).toEqual({})
     const { plan } = await host.migrate({ logDirs })
     expect(plan.folders.map(({ replicas }) => replicas)).toEqual([0, 0, 1])
-    // If one directory is missing, Gregor refuses to start instead of falling back to Kafka's directory.
+    // If one directory is missing, Gregor fails to start rather than fall back to Kafka's directory.
     await rm(host.path('b-gregor'), { recursive: true })
     const moved = { logDirs: logDirs.map((dir) => `${dir}-gregor`), metadataDir: `${metadataDir}-gregor` }
     await expect(openMigrated(moved, silentLogger)).rejects.toThrow('built 3 directories, but only')
@@ -162,7 +162,7 @@ describe("Gregor's directories", () => {
     })
   })
 
-  test('are not created for a disk that is added later, which Gregor uses directly', async () => {
+  test('are not created for a disk that is added later, because Gregor uses such a disk directly', async () => {
     await withLog()
     await host.migrate()
     const logDirs = [host.path('data'), host.path('disk')]
@@ -194,7 +194,7 @@ describe("Gregor's directories", () => {
     expect((await stat(host.path('data-gregor'))).mode & 0o777).toBe(0o750)
   })
 
-  test('are built, with a warning, if there is enough disk space to start Gregor but not enough to accept records', async () => {
+  test('are built if there is enough disk space to start Gregor but not enough to accept records, and a warning is shown', async () => {
     await withLog()
     expect((await host.migrate({ isDryRun: true })).notes).not.toContain('log.dir.reserved.bytes')
     jest.spyOn(nodeFileSystem, 'freeBytes').mockResolvedValue(gibibyte / 8)
@@ -256,7 +256,7 @@ describe('a log directory that is a volume root', () => {
     }
   })
 
-  test('keeps using a sibling directory that the operator or an earlier release created', async () => {
+  test('if the operator or an earlier release created a sibling directory, that directory is still used', async () => {
     await withLog()
     await Promise.all([mkdir(host.path('data', 'lost+found')), mkdir(host.path('data-gregor'))])
     expect((await host.migrate()).notes).toContain('In a container, that directory must be a volume too')
@@ -427,7 +427,7 @@ describe('a repeated migration', () => {
     expect(await directoryChecksums(host.folder)).toEqual(before)
   })
 
-  test('restarts an interrupted build, and Gregor cannot start until the build has finished', async () => {
+  test('an interrupted build is restarted, and Gregor cannot start until the build has finished', async () => {
     await again(() =>
       Promise.all([writeFile(host.path('data-gregor', 'from-kafka.json'), '{}'), rm(inLog(2, '.log', 'data-gregor'))])
     )
@@ -436,7 +436,7 @@ describe('a repeated migration', () => {
     expect(await host.files('t-0', '.log')).toHaveLength(3)
   })
 
-  test('rebuilds the outdated directories if only Kafka has run since the previous migration', async () => {
+  test('rebuilds the outdated directories if Kafka has run since the previous migration but Gregor has not', async () => {
     await again(kafkaRuns)
     await expect(start()).rejects.toThrow('Apache Kafka has run on')
     expect((await host.migrate()).notes).toContain('Kafka has run since the last attempt')

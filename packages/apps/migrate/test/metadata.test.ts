@@ -36,7 +36,7 @@ async function stateAfter(...records: Buffer[]): Promise<string> {
 }
 
 describe("Kafka's metadata", () => {
-  test('keeps its ids when it is imported, so that no producer id is reused', async () => {
+  test('is imported with its ids unchanged, so that no producer id is reused', async () => {
     const { image } = await imported(
       kafka.topic('t'),
       kafka.partition('t', [3, 2]),
@@ -143,7 +143,7 @@ describe('an imported partition', () => {
     expect(await stateAfter(kafka.partition('t', [2, 3]), ...stops)).toBe('waits for 3 of 2,3, epochs 7 10')
   })
 
-  test('waits for the last known leader recorded in a snapshot', async () => {
+  test('waits for the broker that a snapshot lists as the last known leader', async () => {
     expect(await stateAfter(kafka.partition('t', [2, 3], { isr: [], elr: [2, 3], lastKnownElr: [3] }))).toBe(
       'waits for 3 of 2,3, epochs 5 8'
     )
@@ -155,7 +155,7 @@ describe('an imported partition', () => {
     )
   })
 
-  test('does not wait for a replica that Kafka no longer trusted', async () => {
+  test('does not wait for a replica that Kafka had stopped trusting', async () => {
     const distrusted = kafka.partitionChange('t', { isr: [], leader: -1, elr: [3] })
     expect(await stateAfter(kafka.partition('t', [2, 3]), distrusted)).toBe('waits for 3 of 3, epochs 6 9')
   })
@@ -239,7 +239,7 @@ describe('configs', () => {
     expect(image.configOverrides(TOPIC, 'a').size).toBe(0)
   })
 
-  test('the migration fails with one report that lists all configs that are invalid or enable tiered storage', async () => {
+  test('the migration fails with a single report, which lists every invalid config and every config that enables tiered storage', async () => {
     const reasons = await refusal(
       kafka.config(TOPIC, 'a', 'remote.storage.enable', 'true'),
       kafka.config(TOPIC, 'b', 'retention.ms', '-7')
@@ -265,7 +265,7 @@ describe('the balancer', () => {
     expect(await setting()).toBe('false')
   })
 
-  test('follows the config file if the file has a setting for it', async () => {
+  test('the config file determines the behavior if it contains a balancer setting', async () => {
     await imported()
     expect(await setting()).toBeUndefined()
   })

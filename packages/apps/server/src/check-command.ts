@@ -48,7 +48,7 @@ const sharedByProcesses = ({ values, rack }: NodeConfig): Row[] => [
   ['shared rack', rack!]
 ]
 
-/** Returns the settings in which an additional process differs from the host's first process. */
+/** Returns the settings that differ between an additional process and the host's first process. */
 const additionalProcess = (config: NodeConfig): Row[] => [
   ['', ''],
   ...clusterRows(config).slice(0, 1),

@@ -59,7 +59,7 @@ export function gregorProgram(): Command {
     .command('recover-quorum')
     .description('make a stopped controller the only voter, after a majority of voters have lost their disks')
     .argument('<file>', 'the server.properties of a controller that still has its metadata log')
-    .option('--dry-run', 'only show what may be lost; works while the controller is running')
+    .option('--dry-run', 'only show what may be lost; this option can be used while the controller is running')
     .option('--accept-loss', 'recover even if a majority of the voters may still have their disks')
     .option('--json', 'print one JSON document')
     .action(async (file: string, options: RecoverOptions) => {

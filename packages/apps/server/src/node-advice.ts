@@ -7,7 +7,9 @@ export function isFastNode(version: string): boolean {
   return Number.parseInt(version, 10) >= FAST_MAJOR
 }
 
-/** Returns undefined for a fast version. `version` has the format of process.versions.node. */
+/**
+ * Returns undefined if this version of Node is already fast. `version` has the same format as process.versions.node.
+ */
 export function nodeAdvice(version: string): string | undefined {
   if (isFastNode(version)) return undefined
   return (

@@ -1,6 +1,6 @@
 import { defineMetrics } from '@gregor/base'
 
-/** Controller metrics. A metric that also exists in Kafka is named according to the common exporter rules. */
+/** Controller metrics. If a metric also exists in Kafka, its name follows the commonly used exporter rules. */
 export const controllerMetrics = defineMetrics({
   active: {
     name: 'kafka_controller_kafkacontroller_activecontrollercount',
@@ -136,7 +136,7 @@ export const controllerMetrics = defineMetrics({
   raftMemberLag: {
     name: 'gregor_raft_member_lag_entries',
     type: 'gauge',
-    help: 'Number of metadata log entries by which a quorum member is behind the leader. The leader reports this metric. Other nodes report 0.',
+    help: 'How many metadata log entries a quorum member is behind the leader. The leader reports this metric. Other nodes report 0.',
     labels: ['member']
   },
   metadataLogLosses: {

@@ -12,7 +12,7 @@ import type { Api } from '@gregor/protocol'
 import type { RaftStatus } from 'raft-ts'
 import type { BalanceReport } from './balance/report.ts'
 
-/** A proposed ISR member, including the broker incarnation that the leader has heard from (KIP-903). */
+/** A proposed ISR member. It also identifies which incarnation of the broker the leader has heard from (KIP-903). */
 export interface IsrMember {
   readonly brokerId: BrokerId
   readonly brokerEpoch: BrokerEpoch
@@ -26,12 +26,15 @@ export interface IsrChange {
   readonly partitionEpoch: PartitionEpoch
   readonly isr: readonly IsrMember[]
   /**
-   * Set if the broker's own replica is damaged, whether or not that replica is the leader. The replica must not be the
-   * leader, an ISR member or an eligible leader replica until it has caught up with another leader. `isr` is empty in
-   * such a request.
+   * Set if the broker's own replica is damaged, whether or not that replica is the leader. Until the replica has caught
+   * up with another leader, it must not be the leader, an ISR member or an eligible leader replica. If this field is
+   * set, `isr` is empty.
    */
   readonly withdraw?: boolean
-  /** Set if the leader is low on disk space. Another replica in `isr` should take over if it has space. */
+  /**
+   * Set if the leader is low on disk space. Another replica in `isr` should take over, provided that the replica has
+   * enough space.
+   */
   readonly handOver?: boolean
   /** If set, the leader is asking to raise its leader epoch to at least this value. Nothing else is changed. */
   readonly leaderEpochMin?: LeaderEpoch
@@ -53,13 +56,16 @@ export interface IsrChangeOutcome {
 export type TierChange = { readonly topicId: TopicId } & (
   | {
       /**
-       * `empty` is rejected unless the objects that were just listed may be deleted. `swept` reports that a listing
-       * found no objects. `forget` reports that another listing, much later, still found no objects.
+       * `empty` is rejected unless it is permissible to delete the objects that were just listed. `swept` reports that
+       * a listing found no objects. `forget` reports that another listing, much later, still found no objects.
        */
       readonly kind: 'empty' | 'swept' | 'forget'
     }
   | {
-      /** Adopts a deleted topic from a cluster that no longer exists, as if the topic had just been deleted. */
+      /**
+       * Adopts a topic that was deleted in a cluster that no longer exists. The topic is treated as if it had just been
+       * deleted.
+       */
       readonly kind: 'keep'
       readonly manifest: TopicManifest
     }
@@ -68,7 +74,7 @@ export type TierChange = { readonly topicId: TopicId } & (
       readonly kind: 'restore'
       readonly manifest: TopicManifest
       readonly origin: TopicOrigin
-      /** A producer id that is greater than the ids of all producers that wrote the topic's last records. */
+      /** A producer id that is higher than the id of any producer that wrote one of the topic's last records. */
       readonly nextProducerId: number
       /** The time when this cluster deleted the topic. Undefined if the topic never existed in this cluster. */
       readonly deletedMs: number | undefined
@@ -133,7 +139,7 @@ export interface BrokerLifecycle {
   readonly fenced: boolean
   /** The monotonic time at which this broker started waiting for a controller response. Undefined if not waiting. */
   readonly unansweredSinceMs: number | undefined
-  /** Called when the node's `appliedIndex` has advanced, since the controller may be waiting for it to advance. */
+  /** Called when the node's `appliedIndex` has advanced. The controller may be waiting for this event. */
   applied(): void
   onBrokerEpoch(listener: (epoch: BrokerEpoch) => void): void
   /** Moves leadership to other brokers. Resolves when the controller approves the shutdown, or on timeout. */
@@ -151,7 +157,10 @@ export interface ControllerNode {
   readonly image: MetadataImage
   /** Listeners are called in the order in which they were added. Returns a function that unsubscribes. */
   onDelta(listener: DeltaListener): () => void
-  /** Whether this node is the active controller, that is, the quorum leader with all earlier terms' entries applied. */
+  /**
+   * Whether this node is the active controller. It is active if it leads the quorum and has applied all entries from
+   * earlier terms.
+   */
   readonly isActive: boolean
   /** The quorum leader according to this node, or NO_BROKER if it is unknown. */
   readonly leaderId: BrokerId

@@ -358,7 +358,10 @@ export class GroupCoordinator {
     return { ...observer, event }
   }
 
-  /** Offsets are unstable if an open transaction can still change them in the partition that Kafka used. */
+  /**
+   * Offsets are unstable if they can still be changed by a transaction that is open in the partition where Kafka stored
+   * them.
+   */
   private checkOffsetFetch(groupId: string, requireStable: boolean): ErrorCode {
     const isAwaited = requireStable && this.relocation.awaits(this.partitionOf(groupId) ?? -1, groupId)
     return isAwaited ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS : checkOffsetsGroupId(groupId)

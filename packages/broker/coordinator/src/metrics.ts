@@ -30,7 +30,7 @@ export const groupCoordinatorMetrics = defineMetrics({
   offsets: {
     name: 'kafka_coordinator_group_groupmetadatamanager_numoffsets',
     type: 'gauge',
-    help: 'Committed offsets of all groups.'
+    help: 'Number of committed offsets across all groups.'
   },
   members: {
     name: 'gregor_group_coordinator_members',
@@ -94,7 +94,7 @@ export const groupCoordinatorMetrics = defineMetrics({
   lagRecords: {
     name: 'gregor_group_lag_records',
     type: 'gauge',
-    help: "Number of records between a group's committed offset and the last stable offset. For a share group, the number of records up to the last stable offset that are not yet completed. Measured at the previous scrape.",
+    help: "Number of records between a group's committed offset and the last stable offset. For a share group, this is the number of records before the last stable offset that have not been completed yet. The value was measured during the previous scrape.",
     labels: ['group']
   },
   lagSeconds: {

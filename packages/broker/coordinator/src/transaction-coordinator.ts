@@ -165,7 +165,10 @@ export class TransactionCoordinator {
     })
   }
 
-  /** Resolves with each partition's error code, which is TRANSACTION_ABORTABLE if it is not in the transaction. */
+  /**
+   * Resolves with the error code for each partition. The code is TRANSACTION_ABORTABLE if the partition is not part of
+   * the transaction.
+   */
   verifyPartitions(claim: ProducerClaim): Promise<(topic: string, partition: number) => number> {
     return this.submit<(topic: string, partition: number) => number>(claim.transactionalId, {
       input: (requestId) => ({ type: 'verify-partitions', requestId, ...claim }),

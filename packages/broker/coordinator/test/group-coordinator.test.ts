@@ -122,7 +122,7 @@ describe('an unavailable group coordinator', () => {
     })
   })
 
-  test('returns COORDINATOR_NOT_AVAILABLE before __consumer_offsets exists and after shutdown', async () => {
+  test('returns COORDINATOR_NOT_AVAILABLE both before __consumer_offsets is created and after shutdown', async () => {
     const story = await CoordinatorStory.leading()
     story.partitionCount = 0
     expect(story.coordinator.partitionOf('g')).toBeUndefined()
@@ -136,7 +136,7 @@ describe('an unavailable group coordinator', () => {
     expect(story.time.timerCount).toBe(0)
   })
 
-  test('fails pending joins, syncs and commits when it loses leadership', async () => {
+  test('pending joins, syncs and commits fail when the coordinator loses leadership', async () => {
     const story = await CoordinatorStory.leading()
     const { coordinator } = story
     const { memberId } = await story.answer(coordinator.join(joinRequest('g'), 3, client))

@@ -91,7 +91,7 @@ class Migrated {
   }
 }
 
-test('Kafka stores each misplaced key in the partner of the partition that the masked hash selects', () => {
+test('for each misplaced key, the partition that Kafka uses is the partner of the partition selected by the masked hash', () => {
   for (const count of [1, 2, 3, 7, 16, 50, 1000]) {
     const moved = names.filter((name) => misplacedIn(name, count) !== undefined)
     expect(moved.length > 0).toBe(count > 2)
@@ -195,7 +195,7 @@ describe('offsets that Kafka stored in another partition', () => {
 test.each([
   ['in its own partition', target],
   ['in another partition', source]
-])('a share group that never had a member in Kafka is listed if it is stored %s', async (_, partition) => {
+])('a share group that is stored %s is listed, even though it never had a member in Kafka', async (_, partition) => {
   const cluster = new Migrated()
   const { id } = cluster.story.topics.byName('topic')!
   const states = { initializing: new Map(), initialized: new Map([[id, [0, 1]]]), deleting: new Set<string>() }
@@ -246,7 +246,7 @@ describe('while the other partition is unreachable', () => {
   })
 })
 
-test('a cluster that has no misplaced state sends one request for each partition that has a partner', async () => {
+test('if a cluster has no misplaced state, only one request is sent for each partition that has a partner', async () => {
   const cluster = new Migrated()
   cluster.store(target, [offset(0, 7)])
   await cluster.load()

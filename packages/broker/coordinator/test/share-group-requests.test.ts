@@ -63,7 +63,7 @@ async function offsets(
   )
 }
 
-test('the lag is the number of unprocessed records between the start and end offsets, or -1 if it is unknown', async () => {
+test('the lag is the number of unprocessed records between the start and end offsets, or -1 if that number is unknown', async () => {
   expect(await offsets(await working(), 'g', null)).toEqual([
     ['t-0', 8, 30, 0],
     ['t-1', 8, -1, 0],
@@ -102,7 +102,7 @@ test('share groups are counted and have lag metrics', async () => {
   })
 })
 
-test('a leftover state from an earlier group is detected and replaced, even if it is newer', async () => {
+test('state that was left over from an earlier group is detected and replaced, even if that state is newer', async () => {
   const story = await leading()
   const key = `g ${story.topics.byName('t')!.id} 0`
   story.shareStates.states.set(key, { stateEpoch: 900, leaderEpoch: 0, startOffset: 7, deliveryCompleteCount: 0 })
@@ -131,7 +131,7 @@ test('with share.version 0, every request returns an error and nothing is writte
   expect(story.log.pending).toEqual([])
 })
 
-test('a delayed heartbeat response redirects the member to the next coordinator', async () => {
+test('if the coordinator resigns while a heartbeat response is delayed, the response redirects the member to the next coordinator', async () => {
   const story = await leading()
   const joined = story.coordinator.shareGroups.heartbeat(joining, client)
   story.resign(2)

@@ -92,7 +92,7 @@ const topics = [{ topic: 'a', partitions: [0, 1] }]
 const clientVersion = TransactionVersion.v2
 
 describe('a transaction coordinator', () => {
-  test('runs a transaction from producer initialization to its markers', async () => {
+  test('handles a whole transaction, from initializing the producer to writing the markers', async () => {
     const broker = new Coordination()
     await broker.lead()
     const { producerId, producerEpoch } = await broker.init()

@@ -48,7 +48,7 @@ async function fetched(story: CoordinatorStory, requireStable = false) {
 }
 
 describe('transactional offsets in the log', () => {
-  test("are written in batches with their producer's id, and stay in order with markers and other records", async () => {
+  test("are written in batches that carry the producer's id, and keep their order relative to markers and other records", async () => {
     const story = await CoordinatorStory.leading()
     const partition = story.coordinator.partitionOf('g')!
     const responses = [
@@ -88,7 +88,7 @@ describe('transactional offsets in the log', () => {
     for (const story of [next, last]) expect(await fetched(story, true)).toEqual([[commits ? 5 : 1, 0]])
   })
 
-  test('cause an error only for their own producer if the log rejects them', async () => {
+  test('if the log rejects them, only the producer that sent them gets the error from the log', async () => {
     const story = await CoordinatorStory.leading()
     const late = story.coordinator.commitTransactionalOffsets(transactional(5), 17)
     const other = story.coordinator.commitOffsets(plain(9), 9)

@@ -50,8 +50,8 @@ export interface BrokerOptions {
 }
 
 /**
- * The parts of the broker that are needed to serve clients that do not connect through a Kafka listener. The usual
- * rules apply to these clients too.
+ * The parts of the broker that are needed to serve clients without going through a Kafka listener. The usual rules
+ * apply to these clients too.
  */
 export interface BrokerInside {
   readonly dispatcher: Dispatcher
@@ -92,13 +92,16 @@ export interface KafkaBroker {
   readonly isOutOfDescriptors: boolean
 }
 
-/** A response that names other brokers as leaders is delayed this long, to give this broker time to notice a crash. */
+/**
+ * A response that names other brokers as leaders is delayed by this long, so that this broker has time to notice if one
+ * of them has crashed.
+ */
 const NOTICE_MS = 10
 
 /**
  * The accept backlog to use if `socket.listen.backlog.size` is not set. Kafka's default assumes a dedicated acceptor
  * thread. In Gregor, a thousand clients may connect within one event-loop iteration. The kernel drops connection
- * attempts that overflow the backlog, and those clients do not retry until 1, 3, 7 and 15 s later.
+ * attempts that overflow the backlog, and those clients retry only after 1, 3, 7 and 15 s.
  */
 const BACKLOG_BY_DEFAULT = 4096
 

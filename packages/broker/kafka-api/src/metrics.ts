@@ -20,7 +20,7 @@ export const brokerMetrics = defineMetrics({
   },
   totalTime: requestTime(
     'total',
-    'Milliseconds from receiving the complete request to sending the complete response: the sum of all stages.'
+    'The time in milliseconds from receiving the complete request to sending the complete response. This is the sum of all stages.'
   ),
   queueTime: requestTime(
     'requestqueue',
@@ -93,7 +93,7 @@ export const brokerMetrics = defineMetrics({
   connectionWait: {
     name: 'kafka_server_socket_server_metrics_connection_accept_throttle_time',
     type: 'gauge',
-    help: 'Recent average time in milliseconds by which max.connection.creation.rate delayed new connections.',
+    help: 'The recent average time, in milliseconds, that new connections were delayed because of max.connection.creation.rate.',
     labels: ['listener']
   },
   addressWait: {
@@ -197,11 +197,11 @@ export const brokerMetrics = defineMetrics({
   telemetrySeries: {
     name: 'gregor_telemetry_series',
     type: 'gauge',
-    help: 'Number of client-pushed series that this broker exports (org_apache_kafka_* and client_*).'
+    help: 'Number of series that this broker exports for metrics pushed by clients (org_apache_kafka_* and client_*).'
   },
   telemetryDropped: {
     name: 'gregor_telemetry_dropped_total',
     type: 'counter',
-    help: 'Client data points that were dropped. The cause is either that metrics.client.series.max was reached or that another client uses the same metric name with a different type.'
+    help: 'Number of client data points that were dropped. A data point is dropped if metrics.client.series.max has been reached, or if another client uses the same metric name with a different type.'
   }
 })

@@ -52,7 +52,7 @@ test('large changes are split across several requests', async () => {
   expect(Array.from(perRequest(queries), ({ length }) => length)).toEqual([2, 2, 1])
 })
 
-test('a retriable error is returned for large states that do not fit in a response', async () => {
+test('a retriable error is returned for any state that is too large to fit in the response', async () => {
   const read: ShareStates['read'] = () =>
     Promise.resolve({ ...withoutState(ErrorCode.NONE), stateBatches: manyBatches })
   const { handler } = shareStateApis({ read } as ShareStates).find(({ api }) => api.key === 84)!

@@ -35,8 +35,8 @@ export class LogUnusableError extends Error {
 }
 
 /**
- * The log is in a log dir whose disk failed, or it may be in one. That dir is not read or written until a restart. The
- * log may reappear after the restart, so it must not be replaced while the cluster still relies on it.
+ * The log is, or may be, in a log dir whose disk has failed. The broker does not read from or write to that dir until
+ * it restarts. The log may reappear after the restart, so it must not be replaced while the cluster still relies on it.
  */
 export class LogDirOfflineError extends LogUnusableError {
   override readonly name = 'LogDirOfflineError'

@@ -47,7 +47,10 @@ export class LeaderEpochCache {
     return NO_EPOCH
   }
 
-  /** Returns the largest known epoch up to `epoch`, and its end offset (the next epoch's start or the log end). */
+  /**
+   * Returns the largest known epoch that is less than or equal to `epoch`, along with its end offset. The end offset is
+   * the start offset of the next epoch, or the log end offset if there is no next epoch.
+   */
   endOffsetForEpoch(epoch: LeaderEpoch, logEndOffset: Offset): EpochEnd | undefined {
     for (let index = this.#entries.length - 1; index >= 0; index--) {
       const entry = this.#entries[index]!

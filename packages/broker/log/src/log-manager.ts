@@ -240,19 +240,25 @@ class FileLogManager implements LogManager {
     return log
   }
 
-  /** Lets a log restart empty if an operator removed its directory. This may be a mistake, so an error is logged. */
+  /**
+   * If an operator has removed a log's directory, this lets the log start over as an empty log. The removal may have
+   * been a mistake, so an error is logged.
+   */
   async #forgetMissing(name: string, isNew: boolean): Promise<void> {
     for (const dir of this.#dirs.slice()) {
       const endOffset = await dir.forgetMissing(name)
       if (endOffset === undefined || isNew) continue
       this.#context.services.logger.error(
         { folder: dir.path, partition: name, endOffset },
-        'the directory of a log is missing, so the log is starting empty although it had records. Records are lost unless another replica or the bucket has them. If this was unintended, stop the broker and restore the directory'
+        'the directory of a log is missing. The log previously had records, but it is now starting empty. Those records are lost unless another replica or the bucket has them. If this was unintended, stop the broker and restore the directory'
       )
     }
   }
 
-  /** Refuses to open a log while an offline log dir may hold its only copy or a newer copy. */
+  /**
+   * Throws if the log cannot be opened safely because an offline log dir may hold the only copy of the log, or a newer
+   * copy.
+   */
   #rejectIfUncertain(name: string, places: readonly LogDir[]): void {
     const [first] = [...this.#unreachable, ...this.#gone]
     if (first === undefined || places.some(({ path }) => !this.#history.missed(path))) return
@@ -308,7 +314,7 @@ class FileLogManager implements LogManager {
     return best
   }
 
-  /** No copy can be outdated if all log dirs are online and no log has two copies. */
+  /** If all log dirs are online and no log has two copies, then none of the copies can be outdated. */
   async #forgetMissed(): Promise<void> {
     const names = this.#dirs.flatMap((dir) => dir.names)
     if (this.#unreachable.length > 0 || new Set(names).size < names.length) return

@@ -16,7 +16,7 @@ import type { LogIdentity } from './types.ts'
 export interface LogServices {
   readonly fileSystem: FileSystem
   readonly files: FilePool
-  /** Retries work on a log's files during a resource shortage, and reports the shortage to operators. */
+  /** During a resource shortage, retries an operation on a log's files and reports the shortage to operators. */
   readonly repeat: (directory: string, work: () => Promise<void>) => Promise<void>
   /** Whether writes to a log dir are waiting for disk space. */
   readonly isFull: (dir: string) => boolean
@@ -55,7 +55,10 @@ export interface LogState {
   readonly identity: LogIdentity
   /** This path changes when the log is moved to another log dir. */
   directory: string
-  /** True once `partition.metadata` is synced. It is written first so that a recreated topic starts empty. */
+  /**
+   * True once `partition.metadata` has been synced. That file is written first, so that a recreated topic starts out
+   * empty.
+   */
   identified: boolean
   diskSpace: DiskSpace
   config: LogConfig

@@ -273,7 +273,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     const cached = this.readCached(from, { ...options, withAborted: false })
     if (cached !== undefined && options.withAborted !== true) return cached
     try {
-      // Compaction could replace the file before a slice has been sent.
+      // Compaction could replace the file while a slice of it is still waiting to be sent.
       const allowed = this.mayHaveGaps ? { ...options, allowsSlice: false } : options
       const read = cached ?? (await readFiles(this.#state, this.#services, from, allowed))
       if (options.withAborted !== true) return read
@@ -318,7 +318,8 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   startEpoch(epoch: LeaderEpoch): void {
     const { epochs, logEndOffset, config } = this.#state
     // Do not save the epochs of an empty log. Otherwise thousands of new partitions would each write a file. A tiered
-    // log is the exception, because the next startup needs its epochs to distinguish an empty log from a lost one.
+    // log is the exception. At the next startup, the broker needs the saved epochs to tell whether the log is really
+    // empty or was lost.
     if (!epochs.assign(epoch, logEndOffset) || (logEndOffset === 0 && !isTiered(config))) return
     this.#state.epochsChanged = true
     this.#host.noteEpochs(this)

@@ -21,7 +21,10 @@ export type { AbortedTransaction }
 /** 'flushed': flushedOffset has moved, or the log has failed. 'start': savedStartOffset or tierEndOffset has moved. 'room': `room` has changed. */
 export type LogProgress = 'flushed' | 'start' | 'room'
 
-/** 'short' means that produce requests are rejected to leave space for other work. 'full' means that writes wait. */
+/**
+ * 'short' means that produce requests are rejected so that disk space remains available for other work. 'full' means
+ * that writes have to wait.
+ */
 export type DiskSpaceState = 'enough' | 'short' | 'full'
 
 export interface LogIdentity {
@@ -32,15 +35,15 @@ export interface LogIdentity {
 
 /** An expected error that explains why an append was rejected. Its message is meant for the client. */
 export interface AppendRefusal {
-  /** One of `ErrorCode` in the protocol package. */
+  /** One of the `ErrorCode` values from the protocol package. */
   readonly code: number
   readonly message: string
   /** The records that caused the error, where known. */
   readonly recordErrors?: readonly RecordError[]
   /**
-   * Set if the batch must be prepared with these rules (see `prepareBatch` in the protocol package) and doing so here
-   * would block the event loop for too long. This does not mean that the batch is invalid. Pass `preparedFor` when
-   * appending the prepared batch.
+   * Set when the batch needs to be prepared, but preparing it here would block the event loop for too long. This does
+   * not mean that the batch is invalid. Prepare the batch with these rules (see `prepareBatch` in the protocol
+   * package), and pass `preparedFor` when you append it.
    */
   readonly rules?: BatchRules
 }
@@ -162,7 +165,10 @@ export interface PartitionLog {
   readonly sizeBytes: number
   /** Whether the log's disk has space for more records. */
   readonly room: DiskSpaceState
-  /** Set if the disk failed, the log is damaged (CorruptLogError) or it was closed. Appends are then rejected. */
+  /**
+   * Set if the disk has failed, if the log is damaged (CorruptLogError), or if the log has been closed. Once this is
+   * set, appends are rejected.
+   */
   readonly failure: Error | undefined
 
   /**
@@ -172,7 +178,10 @@ export interface PartitionLog {
    */
   appendAsLeader(records: Buffer, options: LeaderAppendOptions): Result<AppendedBatch, AppendRefusal>
 
-  /** Whether offsets may be missing, because the log is or was compacted, or was replicated from a compacted log. */
+  /**
+   * Whether offsets may be missing. This is the case if the log is compacted, was compacted in the past, or was
+   * replicated from a compacted log.
+   */
   readonly mayHaveGaps: boolean
 
   /**
@@ -203,15 +212,20 @@ export interface PartitionLog {
   /** Estimates the number of bytes between two offsets without doing any I/O. Used for fetch.min.bytes. */
   bytesBetween(from: Offset, to: Offset): number
 
-  /** Returns the largest known epoch up to `epoch` and its end offset, or undefined if there is no such epoch. */
+  /**
+   * Returns the largest known epoch that is less than or equal to `epoch`, together with the end offset of the returned
+   * epoch. Returns undefined if there is no such epoch.
+   */
   endOffsetForEpoch(epoch: LeaderEpoch): EpochEnd | undefined
-  /** Returns the first known epoch above `epoch` and its start offset. */
+  /** Returns the first known epoch above `epoch`, together with the start offset of the returned epoch. */
   nextEpoch(epoch: LeaderEpoch): { readonly epoch: LeaderEpoch; readonly startOffset: Offset } | undefined
   epochForOffset(offset: Offset): LeaderEpoch
   /** Stores logEndOffset as the start of `epoch`, so that even an epoch with no records is known (KIP-279). */
   startEpoch(epoch: LeaderEpoch): void
 
-  /** Finds the first local record at or after the timestamp, or undefined if there is none below `upTo`. */
+  /**
+   * Finds the first local record at or after the timestamp. Returns undefined if there is no such record below `upTo`.
+   */
   offsetForTimestamp(timestampMs: TimestampMs, upTo: Offset): Promise<TimestampedOffset | undefined>
   /** Finds the local record with the largest timestamp (KIP-734). */
   maxTimestampOffset(upTo: Offset): Promise<TimestampedOffset | undefined>
@@ -233,9 +247,12 @@ export interface PartitionLog {
   setHighWatermark(offset: Offset): void
   /** Removes everything at and above `offset`. Resolves when that is durable. */
   truncateTo(offset: Offset): Promise<void>
-  /** Removes all records and restarts the log at `offset`. Used when the leader has no older records. */
+  /** Removes all records and restarts the log at `offset`. Used when the leader has no records before that offset. */
   resetTo(offset: Offset): Promise<void>
-  /** Advances the log start offset, after DeleteRecords or to match the leader. Resolves when the change is durable. */
+  /**
+   * Advances the log start offset, either in response to DeleteRecords or to match the leader's log start offset.
+   * Resolves when the change is durable.
+   */
   setLogStartOffset(offset: Offset): Promise<void>
   setConfig(config: LogConfig): void
 
@@ -265,7 +282,7 @@ export interface LogDirDescription {
   readonly isCordoned: boolean
 }
 
-/** The copy of a log that is moving to another log dir. */
+/** The destination copy of a log that is being moved to another log dir. */
 export interface FutureLog {
   readonly identity: LogIdentity
   readonly sizeBytes: number

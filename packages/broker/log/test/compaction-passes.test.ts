@@ -28,7 +28,7 @@ function cleanedBy(disk: MemoryFileSystem): Set<string> {
   return files
 }
 
-test('a segment is read but not rewritten if it has nothing to remove', async () => {
+test('a segment is read but not rewritten if there is nothing to remove from it', async () => {
   const disk = memoryFileSystem()
   const time = new ManualTime()
   const log = await openCompacted(disk, time, { config: { ...compacted, 'min.cleanable.dirty.ratio': 0 } })

@@ -1,5 +1,5 @@
-// Runs random operations on a compacted log and compares the result with a model. The model decides for each record
-// whether compaction may remove it. The model knows nothing about segments.
+// Runs random operations on a compacted log and compares the result with a model. For each record, the model decides
+// whether compaction may remove that record. The model knows nothing about segments.
 import { expect, test } from '@jest/globals'
 import { batchesOf, ControlRecordType, isControl, recordsOf } from '@gregor/protocol'
 import { type LogConfig, memoryFileSystem, type MemoryFileSystem, type PartitionLog } from '../src/index.ts'
@@ -35,7 +35,7 @@ class Life {
   readonly #time = new JumpingTime()
   readonly #config: LogConfig
   readonly #written = new Map<number, Written>()
-  /** For each tombstone, the last time at which the deleted value was still seen in the log. */
+  /** For each tombstone, the last time that the value it deletes was seen in the log. */
   readonly #deletedSeenMs = new Map<number, number>()
   readonly #sequences = new Map<number, number>()
   #latestMs = 0

@@ -103,7 +103,7 @@ describe('the tail of a log after a crash', () => {
     }
   }
 
-  test.each(Object.keys(tails))('%s: is truncated after the last valid batch', async (name) => {
+  test.each(Object.keys(tails))('%s: the log is truncated after the last valid batch', async (name) => {
     const { disk, content } = await stoppedLog('killed')
     const path = (await filesOf(disk, '.log')).at(-1)!
     const next = batchOf(['n'.repeat(700)], { baseOffset: 79 })
@@ -113,7 +113,7 @@ describe('the tail of a log after a crash', () => {
     await expectTrueAnswers(log, content)
   })
 
-  test('is not truncated if valid data follows the damage, and the log fails to open instead', async () => {
+  test('is not truncated if there is valid data after the damage; instead, the log fails to open', async () => {
     const { disk } = await stoppedLog('killed')
     const path = (await filesOf(disk, '.log')).at(-1)!
     const whole = await disk.readFile(path)
@@ -332,7 +332,7 @@ describe('regressions found by power cut tests', () => {
     })
   })
 
-  test('the max timestamp below a recovery mark is still found if the time index is lost', async () => {
+  test('if the time index is lost, the largest timestamp below a recovery mark can still be found', async () => {
     const disk = memoryFileSystem()
     const big = { ...config, 'segment.bytes': 1 << 20 }
     const log = await (await openLogs(disk, { recoveryMarkBytes: 1000 })).open(orders, big)
@@ -348,7 +348,7 @@ describe('regressions found by power cut tests', () => {
     expect((await recovered.offsetForTimestamp(1_700_000_900_000 as never, at(60)))?.offset).toBe(7)
   })
 
-  test('indexes are written atomically during compaction and when they are rebuilt at startup', async () => {
+  test('indexes are written atomically, both during compaction and during a rebuild at startup', async () => {
     const disk = memoryFileSystem()
     const { disk: stopped } = await stoppedLog('clean')
     for (const path of [...(await filesOf(stopped, '.index')), ...(await filesOf(stopped, '.timeindex'))])
@@ -381,7 +381,7 @@ describe('regressions found by power cut tests', () => {
 })
 
 describe('recovery', () => {
-  test('succeeds on the next startup if it is interrupted at any operation', async () => {
+  test('succeeds on the next startup, no matter at which operation it was interrupted', async () => {
     const recorded = await RecordedLog.start({ 'segment.bytes': 3000 }, { recoveryMarkBytes: 300 })
     for (let index = 0; index < 24; index++) {
       recorded.append([`${index}`, 'x'.repeat(index)], { producer: index % 3 })

@@ -79,7 +79,7 @@ describe('group commit', () => {
     expect(done).toEqual(['write'])
   })
 
-  test('waits for the sync if the topic config requires it, even for records that predate the config', async () => {
+  test('waits for the sync if the topic config requires it, even for records that were appended before the config changed', async () => {
     const { disk, done } = gatedDisk()
     const logs = await openLogs(disk)
     const log = await logs.open(orders, { ...smallLog, 'flush.before.ack': false })
@@ -100,7 +100,7 @@ describe('group commit', () => {
     expect(done).toEqual(['write', 'sync', 'write', 'sync', 'write', 'sync'])
   })
 
-  test('writes the indexes of several full segments together, and their snapshots only afterwards', async () => {
+  test('writes the indexes of several full segments together, and only then writes the snapshots of those segments', async () => {
     const started: string[] = []
     const disk = memoryFileSystem({
       before: ({ kind, path }) => {

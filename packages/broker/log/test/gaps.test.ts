@@ -29,7 +29,7 @@ test('a follower persists a gap marker before it accepts its first gap, and reco
   expect(await valuesOf(await (await openLogs(disk.crash())).open(orders, smallLog))).toEqual(['4:v4'])
 })
 
-test('replicated gaps survive a crash even after the cleanup policy changes from compact to delete', async () => {
+test('replicated offset gaps survive a crash, even if the cleanup policy has changed from compact to delete', async () => {
   const disk = memoryFileSystem()
   const log = await (await openLogs(disk)).open(orders, compacted)
   expect(log.appendAsFollower(batchAt(4)).ok).toBe(true)

@@ -76,7 +76,7 @@ test('a hanging log dir occupies only a few threads, and logs in other dirs keep
   expect(seen.begun).toBeLessThanOrEqual(4)
 })
 
-/** This is more than the number of logs that can be flushed, checked or closed concurrently. */
+/** This number exceeds the number of logs that can be flushed, checked or closed concurrently. */
 const LOGS_PER_DIR = 20
 /** This exceeds the number of logs that can be opened or deleted concurrently. */
 const MANY_LOGS_PER_DIR = 70

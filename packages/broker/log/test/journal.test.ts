@@ -48,7 +48,7 @@ const turns = async (count = 50): Promise<void> => {
 const isJournal = (path: string): boolean => path.endsWith('.journal')
 
 describe('many logs flushed together', () => {
-  test('become durable with one journal sync, and are later written to their own files without a sync', async () => {
+  test('a single journal sync makes all of the logs durable, and their own files are written later without a sync', async () => {
     const done: string[] = []
     const disk = memoryFileSystem({
       before: ({ kind, path }) => {
@@ -172,7 +172,7 @@ describe('journal files', () => {
     return others.some((sequence) => sequence < first)
   }
 
-  test('are kept while one log cannot be synced, in which case the other logs flush to their own files', async () => {
+  test('if one log cannot be synced, the journal files are kept and the other logs flush to their own files', async () => {
     let broken = false
     const disk = memoryFileSystem({
       before: ({ kind, path }) => {
@@ -357,7 +357,7 @@ describe('a journal block', () => {
     return new JournalReader(await disk.open('/file', 'read'), content.length)
   }
 
-  test('is found after invalid blocks', async () => {
+  test('is found even if it follows invalid blocks', async () => {
     const block = Buffer.concat(encodeBlock(7, entries))
     expect(await (await readerOf(Buffer.alloc(13), block)).hasBlockAfter(0, 7)).toBe(true)
     expect(await (await readerOf(Buffer.alloc(13), block)).hasBlockAfter(0, 8)).toBe(false)

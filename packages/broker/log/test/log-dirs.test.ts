@@ -191,7 +191,7 @@ describe('a log dir that fails', () => {
     expect(logs.unwrittenBytes).toBe(0)
   })
 
-  test('stops the process if it holds the metadata log or is the last log dir', async () => {
+  test('the process stops if the failed log dir holds the metadata log or is the last log dir', async () => {
     const { disk, fail } = mounts()
     const failures: string[] = []
     const onFailure = (error: Error): void => void failures.push(error.message)
@@ -243,7 +243,7 @@ describe('startup with a missing log dir', () => {
     expect(await valuesOf(await logs.open(partition(0), smallLog))).toEqual(['0:first'])
   })
 
-  test('recreates a log that might be in the missing dir, but only if nothing relies on the old log', async () => {
+  test('a log that might be in the missing dir is recreated only if nothing relies on the old log', async () => {
     const { logs } = await restarted(await stopped())
     await expect(logs.open(partition(1), smallLog)).rejects.toThrow(
       'the log dir /b is offline: the log of orders-1 may be in it'
@@ -287,8 +287,8 @@ describe('when a missing log dir comes back', () => {
   const topicOf = (name: string) => name.startsWith('orders-0')
 
   /**
-   * Creates two copies of orders-0. The copy in /b holds the `old` values, by epoch. The newer copy in /a holds
-   * different values.
+   * Creates two copies of orders-0. The copy in /b holds the `old` values, each of which is given with its epoch. The
+   * newer copy in /a holds different values.
    */
   async function twoCopies(
     old: readonly (readonly [value: string, epoch: number])[],

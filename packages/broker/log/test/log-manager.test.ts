@@ -34,7 +34,7 @@ describe('a log', () => {
     await again.close()
   })
 
-  test('starts empty and reports an error if its directory was removed, but still survives the next crash', async () => {
+  test('starts out empty and reports an error if its directory was removed, and the new log survives the next crash', async () => {
     const disk = memoryFileSystem()
     const logs = await openLogs(disk)
     append(await logs.open(orders, smallLog), ['a', 'b', 'c'])
@@ -91,7 +91,7 @@ describe('the log manager', () => {
 
   const partition = (index: number): LogIdentity => ({ ...orders, partition: PartitionIndex(index) })
 
-  test('spreads new logs over its directories, and finds them again after a restart', async () => {
+  test('spreads new logs across its directories, and finds those logs again after a restart', async () => {
     const disk = memoryFileSystem()
     const directories = ['/a', '/b']
     const logs = await openLogs(disk, { directories })
@@ -140,7 +140,7 @@ describe('the log manager', () => {
     expect((await disk.list('/data')).filter((name) => name.startsWith('orders'))).toEqual([])
   })
 
-  test('removes the directory of an unused empty log, but never a file', async () => {
+  test('removes the directory of an empty, unused log, but never deletes a file', async () => {
     const disk = memoryFileSystem()
     for (const name of ['orders-0', 'orders-1', 'orders-2']) await disk.makeDirectory(`/data/${name}`)
     await disk.replaceFile('/data/orders-1/notes.txt', 'of an operator')

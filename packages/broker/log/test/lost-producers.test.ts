@@ -16,7 +16,10 @@ interface Kept {
 
 const reopened = async (disk: MemoryFileSystem): Promise<PartitionLog> => (await openLogs(disk)).open(orders, config)
 
-/** Ways in which a log can lose a producer's state. The producer has written three records and keeps producing. */
+/**
+ * The ways in which a log can lose a producer's state. In each case, the producer has already written three records,
+ * and it keeps producing after the loss.
+ */
 const losses: readonly [string, (kept: Kept) => Promise<PartitionLog>][] = [
   ['its topic was deleted and recreated', () => reopened(memoryFileSystem())],
   [

@@ -182,7 +182,7 @@ describe('a log that is moved to another log dir', () => {
     await again.logs.close()
   })
 
-  test('does not block flushes until almost all of the copy is synced', async () => {
+  test('flushes are allowed to continue until almost all of the copy has been synced', async () => {
     const dirs = await Dirs.open()
     const log = await dirs.log(0, 0)
     log.setConfig({ ...config, 'segment.bytes': 1 << 30 })
@@ -214,7 +214,7 @@ describe('a log that is moved to another log dir', () => {
     await dirs.logs.close()
   })
 
-  test('continues to be moved after a restart', async () => {
+  test('resumes its move after a restart', async () => {
     const dirs = await Dirs.open()
     await dirs.log(0, 50)
     await dirs.log(1, 50)
@@ -232,7 +232,7 @@ describe('a log that is moved to another log dir', () => {
   })
 })
 
-test('leftovers of a move are removed if the log is gone or belongs to a newer topic', async () => {
+test('files left over from a move are removed if the original log no longer exists or now belongs to a newer topic', async () => {
   const dirs = await Dirs.open()
   for (const index of [0, 1]) await dirs.log(index, 50)
   dirs.logs.configureDirs({ cordoned: [], moveBytesPerSecond: 1000 })
@@ -267,7 +267,7 @@ test('a log dir that was emptied can be removed', async () => {
 })
 
 describe('a request to move a replica', () => {
-  test('cancels an ongoing move if it names the current log dir, or redirects the move if it names a third dir', async () => {
+  test('cancels an ongoing move if the request names the current log dir, and redirects the move if the request names a third dir', async () => {
     const dirs = await Dirs.open()
     const log = await dirs.log(0, 50)
     dirs.logs.configureDirs({ cordoned: [], moveBytesPerSecond: 1000 })
@@ -285,7 +285,7 @@ describe('a request to move a replica', () => {
     await dirs.logs.close()
   })
 
-  test('is rejected if the log dir is unknown, or if the suffix would make the name too long', async () => {
+  test('is rejected if the log dir is unknown, or if the "-future" suffix would make the directory name too long', async () => {
     const dirs = await Dirs.open()
     await dirs.log(0, 1)
     expect(await dirs.move(0, '/d')).toBe(ErrorCode.LOG_DIR_NOT_FOUND)
@@ -366,7 +366,7 @@ describe('during a move', () => {
     await dirs.logs.close()
   })
 
-  test('if the destination disk has no space for the copy, its own logs and other moves are not blocked', async () => {
+  test('running out of space for the copy does not block other moves or the logs that are already on the destination disk', async () => {
     const dirs = await Dirs.open()
     const logs = [await dirs.log(0, 50), await dirs.log(1, 50), await dirs.log(2, 50)]
     const fail = failing(dirs.disk)

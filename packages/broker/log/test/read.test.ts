@@ -64,7 +64,7 @@ describe.each([
     expect(nothing).toEqual({ records: Buffer.alloc(0), nextOffset: 3 })
   })
 
-  test('is rejected if it is outside the log, and the error includes the valid offset range', async () => {
+  test('is rejected if the offset is outside the log, and the error includes the valid offset range', async () => {
     const log = await filledLog(options)
     log.setHighWatermark(at(10))
     await log.setLogStartOffset(at(5))

@@ -6,10 +6,13 @@ import { append, at, batchOf, epoch, flushed, openLogs, orders, readAll, smallLo
 const directory = '/data/orders-0'
 const first = `${directory}/00000000000000000000.log`
 const config = { ...smallLog, 'segment.bytes': 700, 'index.interval.bytes': 100 }
-/** Only one bit in every `step` is flipped. A full run flips every bit. */
+/** Only one out of every `step` bits is flipped. A full run flips every bit. */
 const step = Number(process.env['DAMAGE_STEP'] ?? 1)
 
-/** Creates a log with thirty batches in several segments. `stopped` selects a clean shutdown or kill -9. */
+/**
+ * Creates a log with thirty batches in several segments. `stopped` determines whether the log is shut down cleanly or
+ * killed as if by kill -9.
+ */
 async function stoppedLog(
   stopped: 'clean' | 'killed',
   batches = 30
@@ -118,7 +121,7 @@ describe('after a crash', () => {
     }
   })
 
-  test('a flipped bit in the last batch causes no truncation unless it is in the leader epoch field (seed 1508)', async () => {
+  test('a flipped bit in the last batch, outside the leader epoch field, does not cause truncation (seed 1508)', async () => {
     const { disk } = await stoppedLog('killed', 28)
     const path = await lastSegment(disk)
     const whole = Buffer.from(await disk.readFile(path))
@@ -147,7 +150,7 @@ describe('after a crash', () => {
     await expect((await openLogs(killed)).open(orders, smallLog)).rejects.toThrow(CorruptLogError)
   })
 
-  test('damage in a segment other than the last prevents the log from opening', async () => {
+  test('the log cannot be opened if any segment other than the last one is damaged', async () => {
     const { disk } = await stoppedLog('killed')
     await change(disk, first, (content) => content.subarray(0, content.length - 3))
     await expect(reopen(disk)).rejects.toThrow(CorruptLogError)

@@ -182,7 +182,7 @@ describe('the scrubber', () => {
     expect(log.logStartOffset).toBeGreaterThan(0)
   })
 
-  test('reports no damage for data that compaction replaced while it was being read', async () => {
+  test('does not report damage if compaction replaces the data while the scrubber is reading it', async () => {
     const disk = memoryFileSystem()
     const time = new ManualTime()
     const logs = await openLogs(disk, { time, 'log.cleaner.backoff.ms': 60_000, scrubDelayMs: 1000 })

@@ -1,4 +1,5 @@
-// Compares every read with the segment files to check that no cache serves removed records.
+// Compares the result of every read against the segment files, to verify that no cache returns records that have been
+// removed.
 import { expect, test } from '@jest/globals'
 import { type Offset, TopicId } from '@gregor/base'
 import { batchesOf, recordsOf } from '@gregor/protocol'

@@ -29,7 +29,7 @@ async function whileTimePasses<Value>(time: ManualTime, work: Promise<Value>): P
 
 const failure = (code: string): Error => Object.assign(new Error(code), { code })
 
-/** Appends like a client: if a batch is rejected for lack of disk space, it is retried. */
+/** Appends the way a client would, retrying any batch that is rejected for lack of disk space. */
 async function send(
   log: PartitionLog,
   value: string,
@@ -213,7 +213,7 @@ describe('a full disk', () => {
     }
   }
 
-  test('causes new records to be rejected with an explanation while earlier records are waiting to be written', async () => {
+  test('while earlier records are waiting to be written, new records are rejected with an explanation', async () => {
     const { time, logs, log } = await twoLogs()
     expect(logs.isShort).toBe(false)
     const told: string[] = []

@@ -44,7 +44,7 @@ describe('local retention', () => {
     await expect(readAll(log, at(2))).rejects.toThrow(OffsetOutOfRangeError)
   })
 
-  test("local.retention.ms: an idle log's active segment is rolled when it expires, even if its timestamps are in the future", async () => {
+  test('local.retention.ms: the active segment of an idle log is rolled when the segment expires, even if its timestamps are in the future', async () => {
     const { time, log } = await sixSegments(
       { 'local.retention.ms': 1000, 'message.timestamp.after.max.ms': 2 ** 63 },
       2_000_000_000_000
@@ -60,7 +60,7 @@ describe('local retention', () => {
     expect([log.logStartOffset, log.localStartOffset, log.sizeBytes]).toEqual([0, 6, 0])
   })
 
-  test('local.retention.bytes: the log start offset survives a crash, and advances to the first local offset when tiering is disabled', async () => {
+  test('local.retention.bytes: the log start offset survives a crash, and disabling tiering advances it to the first local offset', async () => {
     const { disk, log } = await sixSegments({ 'local.retention.bytes': 300 })
     await log.setLogStartOffset(at(1))
     log.tier.setTierEndOffset(at(5))
@@ -104,7 +104,7 @@ test('a closed segment provides the epochs and producer state at its end', async
 })
 
 describe('a replica that skips the tiered records', () => {
-  test('knows the epochs and open transactions before its first record', async () => {
+  test('knows the epochs and open transactions that began before its first record', async () => {
     const { log: leader } = await sixSegments()
     const marker = buildEndTransactionBatch({ ...producer, type: 0, coordinatorEpoch: 0, timestamp: 0 })
     leader.appendAsLeader(marker, { leaderEpoch: epoch(2), origin: 'coordinator' })
@@ -122,7 +122,7 @@ describe('a replica that skips the tiered records', () => {
     ])
   })
 
-  test('is unchanged, empty or fully reinitialized after a power cut at any step', async () => {
+  test('is left in one of three states after a power cut at any step: unchanged, empty or fully reinitialized', async () => {
     const { log: leader } = await sixSegments()
     const prefix = await leader.tier.prefixAt(at(4))
     const { records } = await leader.read(at(0), { maxBytes: 1, upTo: at(1), minOneBatch: true })

@@ -13,7 +13,10 @@ export interface Feature {
    * supports no level above this one.
    */
   readonly firstLevel: number
-  /** A new cluster starts at this level if it exceeds `firstLevel` and the initial voters support it. */
+  /**
+   * The level at which a new cluster starts. It is used only if it is higher than `firstLevel` and the initial voters
+   * support it.
+   */
   readonly foundingLevel?: number
   /** The level cannot be changed, because other state would have to change with it. */
   readonly fixed?: true
@@ -102,8 +105,8 @@ export const supportedFeatures: string = features
   .join()
 
 /**
- * Returns the levels of a feature that a node supports. `supported` is the string that the node announced. Nodes on the
- * first release announce nothing. A node never announces a feature that its version does not know.
+ * Returns the range of levels that a node supports for a feature. `supported` is the string that the node announced.
+ * Nodes that run the first release announce nothing. A node never announces a feature that is unknown to its version.
  */
 export function levelsOf(supported: string | undefined, { name, minLevel: least, firstLevel }: Feature): LevelRange {
   const announced = supported?.split(',').find((entry) => entry.startsWith(`${name}=`))

@@ -35,7 +35,10 @@ export function handPlaced(
   return (partition) => kept.has(partition)
 }
 
-/** Returns the records that remove expired manual placements, including those of deleted topics. */
+/**
+ * Returns the records that remove expired manual placements. An expired placement is removed even if its topic has been
+ * deleted.
+ */
 export function endedHandPlaced(image: Pick<ConfigurationsImage, 'configResources'>, wallMs: number): ConfigRecord[] {
   return [...image.configResources()]
     .filter(({ type }) => type === RESOURCE_TYPE)

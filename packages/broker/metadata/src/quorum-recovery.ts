@@ -21,13 +21,13 @@ function record(key: string, value: string | undefined): ConfigRecord {
   return configRecord(RECOVERY_RESOURCE_TYPE, '', key, value)
 }
 
-/** Returns the records that store a new recovery and replace the previous one. */
+/** Returns the metadata records that describe a new recovery. They replace the records of the previous recovery. */
 export function recoveryRecords(image: Image, index: number): ConfigRecord[] {
   const cleared = Array.from(valuesOf(image).keys(), (key) => record(key, undefined))
   return [...cleared, record(keys.index, String(index)), record(keys.comparing, 'true')]
 }
 
-/** Returns the index at which the metadata log continued after the last recovery, or 0 if there was no recovery. */
+/** Returns the index at which the metadata log resumed after the last recovery, or 0 if there has been no recovery. */
 export function recoveryIndex(image: Image): number {
   return Number(valuesOf(image).get(keys.index) ?? 0)
 }

@@ -8,7 +8,7 @@ import { type ConfigRecord, configRecord } from './records.ts'
  */
 export const SCRAM_RESOURCE_TYPE = 1_002
 
-/** An invalid user name. The cluster's secret is stored in the config with this name. */
+/** An invalid user name. It serves as the resource name of the config that stores the cluster's secret. */
 const nobody = ''
 const secretKey = 'secret'
 

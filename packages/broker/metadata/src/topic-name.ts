@@ -29,8 +29,8 @@ export function topicNameProblem(name: string): string | undefined {
 }
 
 /**
- * Returns a key that is equal for colliding topic names. Metric names do not distinguish "." from "_", so Kafka rejects
- * a topic name that differs from an existing name only in these characters.
+ * Returns the same key for any two topic names that collide. Metric names do not distinguish "." from "_", so Kafka
+ * rejects a topic name that differs from an existing name only in these characters.
  */
 export function collisionKey(name: string): string {
   return name.replaceAll('.', '_')

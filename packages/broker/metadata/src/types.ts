@@ -29,9 +29,9 @@ export interface BrokerRegistration {
 }
 
 /**
- * A node that has a copy of the metadata log. As in Kafka (KIP-853), a voter is identified by node id and directory,
- * because a node that changes its directory loses its votes and acknowledged entries. The Raft membership determines
- * which nodes are currently voters.
+ * A node that has a copy of the metadata log. As in Kafka (KIP-853), a voter is identified by both its node id and its
+ * directory. This is because a node that switches to another directory loses its votes and the entries that it has
+ * acknowledged. The Raft membership determines which nodes are currently voters.
  */
 export interface QuorumMember {
   readonly nodeId: BrokerId

@@ -28,7 +28,7 @@ test.each([
   [gregorVersion, gregorVersion.maxLevel, undefined],
   [gregorVersion, gregorVersion.maxLevel + 1, `gregor.version ${gregorVersion.maxLevel + 1}`],
   [{ name: 'later.version', minLevel: 0, maxLevel: 1, firstLevel: 0 }, 1, 'later.version 1']
-])('the check for %j at level %i reports whether it is unsupported (%j)', (feature, level, unsupported) => {
+])('if the feature %j is at level %i, the check for unsupported features returns %j', (feature, level, unsupported) => {
   const image = new MetadataStore()
   expect(unsupportedFeature(image)).toBeUndefined()
   image.replay(1, [featureRecord(feature, level)])

@@ -53,7 +53,7 @@ describe('a reassignment in the metadata image', () => {
     expect(image.reassignments.size).toBe(0)
   })
 
-  test('is dropped when the topic is deleted, even if the deleting version does not remove reassignments', () => {
+  test('is dropped when the topic is deleted, even if the topic was deleted by a Gregor version that does not remove reassignments', () => {
     const image = new MetadataStore()
     image.replay(1, [...created, move(reassignment)])
     image.replay(2, [{ type: 'removeTopic', topicId }])
@@ -62,7 +62,7 @@ describe('a reassignment in the metadata image', () => {
     expect(image.reassignments.size).toBe(0)
   })
 
-  test('is stored in a form that earlier versions preserve as a config', () => {
+  test('is stored in a form that earlier versions treat as a config and preserve', () => {
     const [record] = decodeMetadataBatch(encodeMetadataBatch([move(reassignment)]))
     expect(record).toEqual(move(reassignment))
     expect(decodeMetadataBatch(encodeMetadataBatch([move(undefined)]))).toEqual([move(undefined)])

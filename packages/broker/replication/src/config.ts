@@ -22,14 +22,14 @@ export interface ReplicationLimits {
   /** The limit on unacknowledged bytes, split evenly among followers. It counts toward `gregor.memory.max.bytes`. */
   readonly streamsWindowBytes: number
   /**
-   * The maximum number of unacknowledged pushes per partition. Records that are appended while the limit is reached go
-   * into the next push, so pushes get larger as the load increases. In a test under heavy write load, a limit of two
-   * used 10% more CPU time. A high-latency follower gets a higher limit (see `pushSpacingMs`).
+   * The maximum number of unacknowledged pushes per partition. While a partition is at this limit, newly appended
+   * records accumulate for the next push, so pushes get larger as the load increases. In a test under heavy write load,
+   * a limit of two used 10% more CPU time. A high-latency follower gets a higher limit (see `pushSpacingMs`).
    */
   readonly pushesAheadMax: number
   /**
-   * Pushes that are larger than this are hardly more efficient. Up to `largePushesAheadMax` pushes of this size may be
-   * in flight, so that the next push is transferred while the follower flushes the previous one.
+   * Beyond this size, a larger push gains very little efficiency. Up to `largePushesAheadMax` pushes of this size may
+   * be in flight, so that the next push is transferred while the follower flushes the previous one.
    */
   readonly largePushBytes: number
   readonly largePushesAheadMax: number
@@ -52,9 +52,10 @@ export interface ReplicationLimits {
   /** A stream is considered broken if it receives nothing for this long. The peer must be frozen or unreachable. */
   readonly streamTimeoutMs: number
   /**
-   * How long the leader waits for a push that can carry a high watermark update. The leader does not wait if a consumer
-   * is waiting on the follower. The delay is harmless because a new leader soon recovers the high watermark anyway.
-   * Sending a separate message after each write would cost as much as the write itself.
+   * How long the leader holds back a high watermark update in order to piggyback it on a push. The leader does not hold
+   * back the update if a consumer is waiting for records on the follower. The delay is harmless, because a new leader
+   * soon recovers the high watermark anyway. Sending a separate message after each write would cost as much as the
+   * write itself.
    */
   readonly highWatermarkLingerMs: number
   /** Initial and maximum backoff before a follower reopens a broken stream. */

@@ -9,7 +9,10 @@ import type { ControllerContact, OwnRegistration } from './ports.ts'
 import type { ColdRecordsOf, TierRemainsOf } from './requests/cold-records.ts'
 import type { ReplicationThrottles } from './throttle/replication-throttles.ts'
 
-/** Before a batch above this size is read from a file, memory must be reserved for it. This limits concurrent reads. */
+/**
+ * If a batch is larger than this, the broker must reserve memory before reading the batch from a file. The reservation
+ * limits the number of concurrent reads.
+ */
 export const LARGE_BATCH_BYTES = 4 * 1024 * 1024
 
 export interface ReplicationContext {

@@ -14,7 +14,7 @@ export interface Led {
   readonly log: PartitionLog
 }
 
-/** A partition from which this broker may serve a consumer, either as the leader or as a follower. */
+/** A partition that this broker is allowed to serve to a consumer, whether the broker is the leader or a follower. */
 export interface Readable {
   readonly ok: true
   readonly partition: Partition

@@ -29,7 +29,7 @@ import { StepDown } from './isr/step-down.ts'
 import type { TopicMeters } from './metrics/replication-metrics.ts'
 import type { AppendEntry, AppendRequest, Isolation, LeadershipEvent } from './types.ts'
 
-/** Pushes the records of a partition that this broker leads to a single follower. */
+/** A session that pushes one partition's records to a single follower. This broker is the partition's leader. */
 export interface FollowerSession {
   readonly leaderEpoch: LeaderEpoch
   /** Called when there are new records or a new log start offset. */
@@ -95,7 +95,8 @@ export class Partition {
   /** An operation that needs exclusive access to the log, such as opening or truncating it. */
   busy: Promise<void> | undefined
   /**
-   * Whether the log may start empty, because nothing relies on records that this broker may have had.
+   * Whether the log is allowed to start out empty. This is safe if nothing depends on any records that this broker
+   * previously held.
    *
    * - True for a replica that was assigned while this process was running. The controller counts such a replica as in
    *   sync only if the partition is empty or the replica has caught up.
@@ -361,7 +362,10 @@ export class Partition {
     this.completeDeletions()
   }
 
-  /** Hands over leadership if this broker's full disk prevents commits. The other replicas can still commit. */
+  /**
+   * Hands over leadership if this broker cannot commit records because its disk is full. The other replicas can still
+   * commit them.
+   */
   #diskSpaceChanged(log: PartitionLog): void {
     if (this.state.role.kind === 'follower') this.#ports.fetcher.acknowledge(this)
     if (log.room === 'full' && this.committed.size + this.flushed.size > 0) this.#handOver()
@@ -500,7 +504,7 @@ export class Partition {
     return this.leader?.hasLaggingFollowers(this.openLog.logEndOffset) === true
   }
 
-  /** Applies a change of the replicas or the ISR within the same leader epoch. */
+  /** Applies a change to the replica set or the ISR within the same leader epoch. */
   updateAssignmentAndIsr(): void {
     const { leader, metadata } = this
     invariant(leader !== undefined, 'only a leader tracks the ISR', { partition: this.name })

@@ -18,7 +18,10 @@ export interface IsrAuthority {
 
 /** Tracks whether the active controller responds to this broker. */
 export interface ControllerContact {
-  /** When the broker began to wait for a heartbeat or registration response (monotonic time), if it is waiting. */
+  /**
+   * The monotonic time at which the broker started waiting for a response to a heartbeat or a registration. Undefined
+   * if the broker is not waiting.
+   */
   silentSinceMs(): number | undefined
   /** Sends a heartbeat now. */
   probe(): void

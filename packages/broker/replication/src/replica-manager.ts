@@ -162,7 +162,10 @@ export class ReplicaManager implements Replicas {
     keepGauges(options.metrics, { partitions, image, leaderStreams, throttles, timeouts, partitionSeriesMax })
   }
 
-  /** Applies the entire metadata image once it contains this process's broker epoch. Call this only once. */
+  /**
+   * Waits until the metadata image contains the broker epoch of this process, and then applies the entire image. Call
+   * this method only once.
+   */
   start(): void {
     this.#metadata.start()
   }

@@ -26,7 +26,10 @@ export interface AppendEntry {
   readonly records: Buffer
   /** The guard that was used to verify a transactional batch (see `ProducerTransaction` in the log package). */
   readonly transactionGuard?: Offset | undefined
-  /** The transaction.version of an end marker or of the first batch of a transaction (KIP-890). Defaults to 0. */
+  /**
+   * The transaction.version that applies to this append (KIP-890). It is set for an end marker or for a transaction's
+   * first batch. Defaults to 0.
+   */
   readonly transactionVersion?: number | undefined
 }
 
@@ -64,7 +67,10 @@ export interface FetchEntry {
 
 /** Memory for the records of one fetch. It is requested once, before the first read. */
 export interface FetchMemory {
-  /** Returns how many bytes may be read now, from 0 to `wantedBytes`. The log has at least `atLeastBytes` ready. */
+  /**
+   * Returns the number of bytes that may be read now, from 0 to `wantedBytes`. At least `atLeastBytes` are available in
+   * the log.
+   */
   tryTake(atLeastBytes: number, wantedBytes: number): number
   /**
    * Waits for memory after `tryTake` has returned 0. Calls `granted` once memory is available, or calls it with 0 on
@@ -165,8 +171,8 @@ export interface EpochEndOutcome {
 }
 
 /**
- * Describes how a leader lost contact with both the controller and a replica that could be elected. Such a leader may
- * have been replaced without knowing it.
+ * Describes how a leader lost contact with both the controller and a replica that is eligible for election. Such a
+ * leader may have been replaced without knowing it.
  *
  * - 'cut-off': messages are being dropped, so the other nodes are probably running.
  * - 'alone': connections were reset or closed, so the other nodes have probably stopped. A firewall or proxy can have
@@ -217,7 +223,10 @@ export interface Replicas {
    * state. `onRecords` receives complete batches in order. Rejects if this broker loses leadership.
    */
   scan(topicId: TopicId, partition: PartitionIndex, onRecords: (records: Buffer) => void): Promise<void>
-  /** Whether this broker or a leader that it follows may have unknowingly lost leadership. The call is cheap. */
+  /**
+   * Checks whether this broker, or a leader that this broker follows, may have lost leadership without knowing it. This
+   * call is cheap.
+   */
   isolation(): Isolation | undefined
   onLeadership(listener: (event: LeadershipEvent) => void): void
 }
@@ -235,8 +244,8 @@ export interface LedLog {
   bytesBetween(fromOffset: number, toOffset: number): number
   /**
    * Checks whether records were lost before this broker became the leader, for example in an unclean election. The
-   * check covers the records that the leader of `epoch` served below `endOffset`. If records were lost, returns the
-   * first offset at which this log may differ.
+   * check covers the records below `endOffset` that were served by the leader of `epoch`. If records were lost, returns
+   * the first offset at which this log may differ.
    */
   divergedAt(epoch: number, endOffset: number): Offset | undefined
   watch(watcher: LogWatcher): void
@@ -264,6 +273,6 @@ export interface LedPartition {
   /** The ISR plus any replicas that the leader has proposed to add since that ISR was committed. */
   readonly maximalIsr: readonly BrokerId[]
   readonly minInsyncReplicas: number
-  /** The effective replication factor for `min.insync.replicas`. */
+  /** The effective replication factor, which caps `min.insync.replicas`. */
   readonly requiredReplicas: number
 }

@@ -98,7 +98,7 @@ describe('a damaged replica', () => {
     await expectRepaired(cluster, 2)
   })
 
-  test('keeps its log until it is withdrawn, no matter which broker is the leader', async () => {
+  test('keeps its log until the replica is withdrawn, no matter which broker is the leader', async () => {
     const cluster = await filled()
     await flip(cluster.node(2).disk)
     cluster.controllerSilent = true
@@ -112,7 +112,7 @@ describe('a damaged replica', () => {
     await expectRepaired(cluster, 2)
   })
 
-  test('is detected when a follower catches up from it', async () => {
+  test('is detected when a follower reads from it to catch up', async () => {
     const cluster = await filled({}, 40)
     await cluster.kill(3)
     cluster.disks.delete(3)
@@ -124,7 +124,7 @@ describe('a damaged replica', () => {
     expect(await valuesOf(cluster.log(3))).toEqual(await valuesOf(cluster.log(2)))
   })
 
-  test('hands over leadership to an intact replica if it is elected before it has reported the damage', async () => {
+  test('hands over leadership to an intact replica if it was elected leader before it could report the damage', async () => {
     const cluster = await filled()
     for (const id of [3, 2, 1]) await cluster.kill(id)
     expect(cluster.image).toMatchObject({ leader: -1 })

@@ -14,7 +14,7 @@ async function allEqual(cluster: SimCluster): Promise<string[]> {
   return first!
 }
 
-/** Broker 1 has appended "lost" at offset 1 in epoch 0, and no other replica has it. */
+/** Broker 1 has appended the record "lost" at offset 1 in epoch 0, and no other replica has that record. */
 async function withUnreplicated(): Promise<SimCluster> {
   const cluster = await SimCluster.start({ minIsr: 2 })
   cluster.append(1, ['a'])
@@ -41,7 +41,7 @@ describe('when a leader dies', () => {
     expect(await allEqual(cluster)).toEqual(['0:a', '1:b', '2:c', '3:d'])
   })
 
-  test('P12: the high watermark does not decrease, even if the new leader had a stale value', async () => {
+  test('P12: the high watermark does not decrease, even if the new leader had a stale high watermark', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     cluster.append(1, ['a'])
     await cluster.settle()
@@ -110,7 +110,7 @@ describe('a former leader that comes back', () => {
     expect(cluster.append(1, ['b']).outcome?.leaderHint).toEqual({ leaderId: 2, leaderEpoch: 1 })
   })
 
-  test('R11: refuses to lead in an epoch for which its log already has records, even if the metadata names it as leader', async () => {
+  test('R11: does not become the leader in an epoch for which its log already has records, even if the metadata names it as the leader', async () => {
     const cluster = await SimCluster.start({ replicas: [1] })
     cluster.append(1, ['a'])
     await cluster.settle()

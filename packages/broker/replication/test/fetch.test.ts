@@ -46,7 +46,7 @@ class TestRoom implements FetchMemory {
 describe('fetch memory', () => {
   const values = Array.from({ length: 10 }, (_, index) => `${index}`.padEnd(1000, '.'))
 
-  test('a fetch requests memory once, limits its response to that amount, and reports any unused memory', async () => {
+  test('a fetch requests memory once, limits its response to the amount it was granted, and reports any unused memory', async () => {
     const cluster = await withRecords(values)
     const room = new TestRoom(3500)
     const fetched = cluster.fetch(1, 0, { maxBytes: 100_000, room })
@@ -58,7 +58,7 @@ describe('fetch memory', () => {
     expect(room.read).toEqual([fetched.outcome!.records.length])
   })
 
-  test('a fetch that gets its memory late returns at least one batch and is counted once', async () => {
+  test('a fetch that had to wait for memory returns at least one batch and is counted only once in the metrics', async () => {
     const recorded = recordingMetrics()
     const cluster = await withRecords(values, { metrics: recorded.metrics })
     const room = new TestRoom(0)
@@ -113,7 +113,7 @@ describe('fetch memory', () => {
     }
   })
 
-  test('is not used if the leader has changed by the time it is granted', async () => {
+  test('is not used if the leader changes before the memory is granted', async () => {
     const cluster = await withRecords(values)
     const room = new TestRoom(0)
     const fetched = cluster.fetch(1, 8, { room })
@@ -211,7 +211,7 @@ describe('a fetch', () => {
     await cluster.settle()
   })
 
-  test('is out of range below the log start offset', async () => {
+  test('returns an out-of-range error if its offset is below the log start offset', async () => {
     const cluster = await withRecords(['a', 'b', 'c'])
     await cluster.log(1).setLogStartOffset(Offset(2))
     expect(cluster.fetch(1, 1).outcome).toMatchObject({ errorCode: ErrorCode.OFFSET_OUT_OF_RANGE, logStartOffset: 2 })
@@ -225,7 +225,7 @@ describe('a fetch', () => {
     expect(cluster.fetch(1, 1).outcome?.errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER)
   })
 
-  test('a fetch beyond the log end gets OFFSET_OUT_OF_RANGE only if the leader is sure that it has not been replaced', async () => {
+  test('a fetch beyond the log end gets OFFSET_OUT_OF_RANGE only if the broker is sure that it is still the leader', async () => {
     const cluster = await withRecords(['a'])
     expect(cluster.fetch(1, 2).outcome?.errorCode).toBe(ErrorCode.OFFSET_OUT_OF_RANGE)
     cluster.link(3, 1).end('broken')

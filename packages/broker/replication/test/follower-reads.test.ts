@@ -43,7 +43,7 @@ describe("a leader's preferred read replica", () => {
     expect(preferred(cluster, 2, 3)).toBe(3)
   })
 
-  test('is not set if no follower is nearby or if the consumer does not fetch from followers', async () => {
+  test('is not set if there is no nearby follower, or if the consumer does not use follower fetching', async () => {
     const cluster = await withRecords(['a'])
     for (const who of [anywhere, near(1), near(9), {}]) {
       const { outcome } = cluster.fetch(1, 0, who)
@@ -61,7 +61,7 @@ describe("a leader's preferred read replica", () => {
     await cluster.settle()
   })
 
-  test('is never a follower that lags, is down or does not have the offset', async () => {
+  test('is never a follower that is lagging, is down, or does not have the requested offset', async () => {
     const cluster = await withRecords(['a', 'b'], { config: { 'replica.lag.time.max.ms': 1000 } })
     await cluster.log(1).setLogStartOffset(Offset(1))
     cluster.log(3).setLogStartOffset = () => Promise.resolve()
@@ -176,7 +176,7 @@ describe('a fetch that waits on a follower', () => {
     expect(valuesIn(waiting.outcome!.records)).toEqual(['1:b'])
   })
 
-  test('gets a record even if the fetch arrives after the record but before the high watermark update', async () => {
+  test('returns a record even if the fetch arrives after the follower has received the record but before the high watermark is updated', async () => {
     const cluster = await withRecords(['a'])
     cluster.append(1, ['b'])
     await cluster.settle()
@@ -195,7 +195,7 @@ describe('a fetch that waits on a follower', () => {
     expect(cluster.delivered).toBe(delivered)
   })
 
-  test('is redirected to the leader if the replica leaves this broker or its topic is deleted', async () => {
+  test('is redirected to the leader if the replica is moved off this broker, and fails if the topic is deleted', async () => {
     const cluster = await withRecords(['a'])
     const waiting = cluster.fetch(3, 1, { ...anywhere, maxWaitMs: 60_000 })
     const { topic: _, ...partition } = cluster.image
@@ -221,7 +221,7 @@ describe('a fetch that waits on a follower', () => {
 })
 
 describe('a follower that is asked for data that only the leader has', () => {
-  test('redirects to the leader for an offset that it does not have', async () => {
+  test('redirects the consumer to the leader if the requested offset is not in its own log', async () => {
     const cluster = await withRecords(['a', 'b'])
     await cluster.log(3).setLogStartOffset(Offset(1))
     expect(cluster.fetch(3, 0, anywhere).outcome).toMatchObject({ ...refusal, leaderHint: { leaderId: 1 } })
@@ -230,7 +230,7 @@ describe('a follower that is asked for data that only the leader has', () => {
     expect(newer).toMatchObject({ ...refusal, divergingEpoch: undefined })
   })
 
-  test('serves the records that it has while it is cut off, and redirects to the leader for newer ones', async () => {
+  test('while it is cut off from the leader, it serves the records that it has and redirects clients to the leader for newer ones', async () => {
     const cluster = await withRecords(['a'])
     expect(cluster.fetch(3, 1, anywhere).outcome?.errorCode).toBe(ErrorCode.NONE)
     cluster.cut.add('3>1')
@@ -243,7 +243,7 @@ describe('a follower that is asked for data that only the leader has', () => {
     expect(cluster.fetch(3, 1, anywhere).outcome?.errorCode).toBe(ErrorCode.NONE)
   })
 
-  test('redirects to the leader for newer records while it is out of sync, for example because it is fenced', async () => {
+  test('redirects requests for newer records to the leader while the follower is out of sync (for example, after being fenced)', async () => {
     const cluster = await withRecords(['a'])
     cluster.controller.fence(BrokerId(3))
     await cluster.settle()

@@ -81,7 +81,7 @@ describe('a follower whose disk is full', () => {
 })
 
 describe('a leader whose disk is full', () => {
-  test('transfers its leadership together with the unwritten records, and becomes a follower once it has space', async () => {
+  test('hands off leadership and its unwritten records to another replica, and resumes as a follower once it has space', async () => {
     const cluster = await filled()
     cluster.fillDisk(1)
     const waiting = cluster.append(1, ['second'])

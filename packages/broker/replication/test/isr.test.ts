@@ -121,7 +121,7 @@ describe('when the controller does not respond', () => {
     await cluster.settle()
   })
 
-  test('P6: an expansion that may have been applied holds back the high watermark', async () => {
+  test('P6: an ISR expansion holds back the high watermark if the controller may have applied the expansion', async () => {
     const cluster = await SimCluster.start()
     await dropByLag(cluster, 3)
     cluster.controllerSilent = true

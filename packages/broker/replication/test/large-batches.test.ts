@@ -41,7 +41,7 @@ describe('a record batch that is too large for one replication message', () => {
   test.each([
     { what: 'is in flight', isAllSent: false },
     { what: 'is not acknowledged yet', isAllSent: true }
-  ])('does not delay a small batch of another partition while it $what', async ({ isAllSent }) => {
+  ])('does not delay a small batch for another partition while the large batch $what', async ({ isAllSent }) => {
     const cluster = await SimCluster.start({ partitions: 2, replicas: [1, 2], config })
     const send = (): void => {
       while (cluster.time.deferred.length > 0) cluster.time.runDeferred(0)
@@ -59,7 +59,7 @@ describe('a record batch that is too large for one replication message', () => {
     expect(place - before).toBeLessThan(5)
   })
 
-  test('resumes from where it stopped if the connection is temporarily blocked', async () => {
+  test('its transfer resumes where it left off after the connection was temporarily blocked', async () => {
     const cluster = await SimCluster.start({ replicas: [1, 2], config })
     const { leader, follower } = cluster.link(2, 1)
     leader.setWritable(false)
@@ -84,7 +84,7 @@ describe('a record batch that is too large for one replication message', () => {
     expect(await bytesOf(cluster, 2)).toBe(await bytesOf(cluster, 1))
   })
 
-  test('is not sent to a follower of an earlier version until that follower is upgraded', async () => {
+  test('is not sent to a follower that runs an earlier version until that follower is upgraded', async () => {
     const warnings: unknown[] = []
     const logger: Logger = {
       ...silentLogger,

@@ -99,7 +99,7 @@ describe('topics', () => {
     expect(await cluster.node(3).disk.list('/data')).toContain('orders-0')
   })
 
-  test('leave no directory behind if they had no records and were deleted while the broker was down', async () => {
+  test('an empty topic that was deleted while the broker was down leaves no directory behind', async () => {
     const cluster = await SimCluster.start()
     const directories = async () =>
       (await cluster.node(3).disk.list('/data')).filter((name) => name.startsWith('orders'))
@@ -162,7 +162,7 @@ describe('config changes', () => {
 })
 
 describe('a disk failure', () => {
-  test('on a leader is logged, and another broker takes over as leader', async () => {
+  test('is logged when it occurs on a leader, and another broker takes over as leader', async () => {
     const lines: string[] = []
     const cluster = await SimCluster.start({ minIsr: 2, logger: recordingLogger(lines) })
     cluster.failDisk(1)
@@ -179,7 +179,7 @@ describe('a disk failure', () => {
     expect(cluster.image.isr).toEqual([2, 3])
   })
 
-  test('on a follower removes only that follower from the ISR', async () => {
+  test('removes only the affected follower from the ISR if the disk belongs to a follower', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     cluster.failDisk(3)
     const appended = cluster.append(1, ['a'])

@@ -70,7 +70,7 @@ test('a peer is reported after 700 ms of silence', () => {
   expect(silences).toEqual([800])
 })
 
-test('a peer that is known to be slow may be silent for longer', () => {
+test('a peer that is known to be slow is allowed to stay silent for longer', () => {
   const loop = new Loop()
   const { silences, detector } = watch(loop)
   detector.heard(BrokerId(2), { gapMs: 600, nowMs: 0 })

@@ -159,7 +159,7 @@ describe('a broker that starts without one of its log dirs', () => {
     expect(appended.outcome?.errorCode).toBe(ErrorCode.NONE)
   })
 
-  test('chooses one of the two copies when the log dir comes back, so that all replicas agree again', async () => {
+  test('keeps one of the two copies of a log when the missing log dir comes back, so that all replicas agree again', async () => {
     const lines: string[] = []
     const cluster = await filled({ logger: recordingLogger(lines) })
     const inB = await partitionsIn(cluster, 3, '/b')

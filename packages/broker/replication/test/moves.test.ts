@@ -41,7 +41,7 @@ test('pending writes and reads do not fail when a reassignment ends and the lead
   expect(await valuesOf(cluster.log(2))).toEqual(['0:waits for broker 2'])
 })
 
-test('pending writes fail if another broker leads after the reassignment', async () => {
+test('pending writes fail if the reassignment makes another broker the leader', async () => {
   const cluster = await SimCluster.start({ brokers: 4, replicas: [1, 2, 3] })
   cluster.cut.add('2>1')
   cluster.link(2, 1).end('broken')
@@ -53,7 +53,7 @@ test('pending writes fail if another broker leads after the reassignment', async
   expect(append.outcome).toMatchObject({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER })
 })
 
-test('pending writes fail if another broker led in between, even if this broker learns of both elections at once', async () => {
+test('pending writes fail if another broker was the leader in the meantime, even if this broker learns of both elections in the same update', async () => {
   const cluster = await SimCluster.start({ brokers: 3 })
   cluster.cut.add('2>1')
   cluster.link(2, 1).end('broken')
@@ -83,7 +83,7 @@ test('a returning broker removes the log of a partition that was moved away whil
   expect(await directories(cluster, 4)).toEqual(['orders-0'])
 })
 
-test('a returning broker keeps the log of a reassigned partition while it has no leader, because the log might be the only copy', async () => {
+test('a returning broker keeps the log of a reassigned partition while the partition has no leader, because the log might be the only copy', async () => {
   const cluster = await SimCluster.start({ brokers: 4, replicas: [1, 2, 3] })
   cluster.append(1, ['a'])
   await cluster.settle()

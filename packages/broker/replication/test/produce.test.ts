@@ -113,7 +113,7 @@ describe('acks=all', () => {
     await cluster.settle()
   })
 
-  test('a follower that reconnects within the grace period does not stop writes', async () => {
+  test('writes are not interrupted if a follower reconnects within the grace period', async () => {
     const cluster = await SimCluster.start({ minIsr: 3 })
     cluster.link(2, 1).end('broken')
     cluster.link(3, 1).end('broken')
@@ -122,7 +122,7 @@ describe('acks=all', () => {
     expect(appended.outcome?.errorCode).toBe(ErrorCode.NONE)
   })
 
-  test('P4: the timeout error reports that the ISR fell below min.insync.replicas after the append', async () => {
+  test('P4: if the write times out, the error reports that the ISR fell below min.insync.replicas after the append', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     cluster.stickDisk(2)
     const appended = cluster.append(1, ['a'], { timeoutMs: 3000 })
@@ -194,7 +194,7 @@ describe('acks=1', () => {
     await cluster.settle()
   })
 
-  test('works below min.insync.replicas, but hides the record from consumers until it is committed', async () => {
+  test('succeeds when the ISR is below min.insync.replicas, but consumers do not see the record until it is committed', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     await cluster.kill(2)
     await cluster.kill(3)

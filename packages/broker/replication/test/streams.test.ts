@@ -22,7 +22,7 @@ describe('pushes', () => {
     await cluster.settle()
   })
 
-  test('wait for earlier pushes of the same partition, and are then combined', async () => {
+  test('wait for earlier pushes for the same partition, and the waiting pushes are then combined', async () => {
     const cluster = await SimCluster.start({ replicas: [1, 2], config: { pushesAheadMax: 2 } })
     cluster.stickDisk(2)
     for (const value of ['a', 'b', 'c', 'd', 'e']) {
@@ -84,7 +84,7 @@ describe('pushes', () => {
     expect(cluster.log(2).flushedOffset).toBe(51)
   })
 
-  test("stop when a follower has used its equal share of the leader's total window", async () => {
+  test("stop when a follower has used up its share of the leader's total window, which is divided equally", async () => {
     const config = { streamsWindowBytes: 20_000, 'replica.fetch.max.bytes': 2000, pushesAheadMax: 100 }
     const cluster = await SimCluster.start({ replicas: [1, 2, 3], config })
     cluster.stickDisk(2)
@@ -100,7 +100,7 @@ describe('pushes', () => {
     expect(cluster.log(3).flushedOffset).toBe(100)
   })
 
-  test('are not blocked by partitions in a hanging log dir', async () => {
+  test('are not blocked by partitions whose log dir is unresponsive', async () => {
     const config = { 'replica.fetch.response.max.bytes': 2000 }
     const cluster = await SimCluster.start({ partitions: 8, replicas: [1, 2], logDirs: ['/a', '/b'], config })
     const partitions = Array.from({ length: 8 }, (_, index) => index)
@@ -130,7 +130,7 @@ describe('pushes', () => {
     expect(appended.outcome?.errorCode).toBe(ErrorCode.NONE)
   })
 
-  test('are pipelined up to 64 KiB if segments are small', async () => {
+  test('are pipelined, with up to 64 KiB in flight, if segments are small', async () => {
     const cluster = await SimCluster.start({ replicas: [1, 2] })
     cluster.setSettings(topic, { 'segment.bytes': 1_500 })
     await cluster.kill(2)
@@ -145,7 +145,7 @@ describe('pushes', () => {
     expect(cluster.log(2).flushedOffset).toBe(100)
   })
 
-  test('leave half of the window to in-sync partitions while another partition is catching up', async () => {
+  test('half of the window is reserved for in-sync partitions while another partition is catching up', async () => {
     const config = {
       'replica.fetch.response.max.bytes': 20_000,
       'replica.fetch.max.bytes': 2000,
@@ -181,7 +181,7 @@ describe('pushes', () => {
     expect(cluster.log(2).highWatermark).toBe(1)
   })
 
-  test('B16: restart a follower at the log start offset if retention has deleted the records that it needs', async () => {
+  test('B16: a follower restarts its log at the log start offset if retention has deleted the records that the follower needs', async () => {
     const cluster = await SimCluster.start({ minIsr: 1 })
     await cluster.kill(3)
     for (let index = 0; index < 20; index++) cluster.append(1, [`${index}`])
@@ -194,7 +194,7 @@ describe('pushes', () => {
     expect(cluster.image.isr).toContain(3)
   })
 
-  test('P15: make followers delete what the leader has deleted', async () => {
+  test('P15: pushes cause followers to delete the records that the leader has deleted', async () => {
     const cluster = await SimCluster.start()
     for (let index = 0; index < 5; index++) cluster.append(1, [`${index}`])
     await cluster.advance(10)
@@ -217,7 +217,7 @@ describe('a stream', () => {
     expect(cluster.delivered - before).toBeGreaterThanOrEqual(4 * 0.9 * beats)
   })
 
-  test('is reopened immediately after a break, which both sides report', async () => {
+  test('is reopened immediately after it breaks, and both sides report the break', async () => {
     const cluster = await SimCluster.start()
     cluster.link(2, 1).end('broken')
     expect(cluster.peersDown).toEqual(['2>1', '1>2'])
@@ -319,7 +319,7 @@ describe('a stream', () => {
 })
 
 describe('when the leader and a follower learn of a leader change in any order', () => {
-  test('a follower with newer metadata waits until the leader has caught up', async () => {
+  test('a follower with newer metadata waits until the leader also has that metadata', async () => {
     const cluster = await SimCluster.start()
     cluster.controller.moveLeader(topicId, 0, BrokerId(2))
     cluster.deliverMetadata(cluster.node(3))
@@ -332,7 +332,7 @@ describe('when the leader and a follower learn of a leader change in any order',
     expect(appended.outcome?.errorCode).toBe(ErrorCode.NONE)
   })
 
-  test('the records that a follower flushes while it waits still count as replicated', async () => {
+  test('if a follower flushes records while it is waiting, those records still count as replicated', async () => {
     const cluster = await SimCluster.start({ minIsr: 3 })
     cluster.stickDisk(3)
     cluster.append(1, ['a'])
@@ -375,7 +375,7 @@ test('B17: a failure of one partition does not stop the other partitions on the 
   await cluster.settle()
   expect(other.outcome?.errorCode).toBe(ErrorCode.NONE)
   expect(cluster.log(2, 0).logEndOffset).toBe(0)
-  // The follower also requests the damaged push again.
+  // The follower also asks the leader to resend the damaged push.
   await cluster.advance(1100)
   expect(await valuesOf(cluster.log(2, 0))).toEqual(['0:a'])
 })

@@ -4,7 +4,9 @@ import type { BrokerEpoch, BrokerId } from '@gregor/base'
 const USUAL_GAP_MS = 300
 /** When timers fire this late on average, all timeouts are doubled. */
 const DOUBLING_DELAY_MS = 25
-/** The delay is averaged over this many timers. The effect of a single process pause wears off within seconds. */
+/**
+ * The delay is averaged over this many timer firings. The effect of a single process pause wears off within seconds.
+ */
 const DELAYS_AVERAGED = 20
 /** Upper limit of the timeout multiplier. */
 const SLOWNESS_MAX = 10
@@ -12,7 +14,10 @@ const SLOWNESS_MAX = 10
 const MEMORY_MS = 30_000
 /** A longer gap means that the peer's process was stopped. Such a gap says nothing about how slow the peer is. */
 const GAP_MS_MAX = 10_000
-/** A gap of at least this length counts as an outage, unless the previous gap ended less than this long before it. */
+/**
+ * A gap between heartbeats counts as an outage if it lasts at least this long. The exception is a gap that starts
+ * within this interval after the end of the previous gap.
+ */
 const OUTAGE_MS = 3_000
 
 /**
@@ -26,7 +31,10 @@ export class FailureDetector {
   readonly #peers = new Map<BrokerId, Peer>()
   #delayMs = 0
 
-  /** Called for each message from a peer that sends regularly. `gapMs` is the time since the channel's last message. */
+  /**
+   * Called for each message from a peer that sends messages at regular intervals. `gapMs` is the time since the
+   * previous message on the channel.
+   */
   heard(
     peer: BrokerId,
     { gapMs, nowMs, channel = '' }: { readonly gapMs: number; readonly nowMs: number; readonly channel?: string }
@@ -109,12 +117,18 @@ function unknownPeer(): Peer {
   }
 }
 
-/** Tracks the longest gap over a window of one to two times `MEMORY_MS`. A new gap can at most double the result. */
+/**
+ * Tracks the longest gap within a recent window. The length of the window varies between `MEMORY_MS` and twice
+ * `MEMORY_MS`. A new gap can at most double the result.
+ */
 class LongestGap {
   #sinceMs = -Infinity
   #now = 0
   #before = 0
-  /** When the latest gap ended, how long the peer was responsive before that gap, and the longest earlier gap. */
+  /**
+   * Holds the time at which the latest gap ended, the length of time that the peer was responsive before that gap, and
+   * the length of the longest earlier gap.
+   */
   #latest = { endMs: -Infinity, punctualMs: Infinity, longestMs: 0 }
 
   note(gapMs: number, nowMs: number): void {

@@ -60,7 +60,7 @@ export function checkGreeting(greeting: Greeting | undefined, self: LocalIdentit
   if (toNodeId !== self.nodeId && toNodeId !== ANY_NODE) {
     return err(
       `node ${fromNodeId} expected node ${toNodeId} at an address where node ${self.nodeId} listens: ` +
-        `unless a DNS update is still propagating, correct that node's address in controller.quorum.voters or its advertised listener`
+        `unless a DNS update is still propagating, either correct that node's address in controller.quorum.voters or correct that node's advertised listener`
     )
   }
   if (fromNodeId === self.nodeId && incarnationId !== self.incarnationId) {

@@ -1,5 +1,8 @@
 export interface PeerLimits {
-  /** The maximum message size in both directions. It must match on all nodes, as larger messages break the stream. */
+  /**
+   * The maximum message size in both directions. All nodes must use the same value, because a message that exceeds the
+   * limit breaks the stream.
+   */
   readonly messageBytesMax: number
   /** How many encoded bytes can be queued on one stream before `send` returns false. */
   readonly sendWindowBytes: number

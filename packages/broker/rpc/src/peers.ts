@@ -84,9 +84,12 @@ export interface PeerHandlers {
   readonly raft: (stream: PeerStream<RaftBatch, RaftBatch>, peer: PeerIdentity) => void
   readonly session: (stream: PeerStream<ControllerMessageInput, BrokerMessage>, peer: PeerIdentity) => void
   readonly follow: (stream: PeerStream<LeaderMessageInput, FollowerMessage>, peer: PeerIdentity) => void
-  /** This handler may call `listen` later, once its code is loaded. */
+  /** This handler may delay calling `listen` until its code has been loaded. */
   readonly relay: (stream: PeerStream<RelayResponseInput, RelayRequest>, peer: PeerIdentity) => void
-  /** Report expected failures in the response. A thrown error is logged, and the caller gets a 'broken' PeerError. */
+  /**
+   * Expected failures should be reported in the response. If this function throws, the error is logged and the caller
+   * gets a 'broken' PeerError.
+   */
   readonly call: (request: CallRequest, peer: PeerIdentity) => Promise<CallResponseInput>
 }
 

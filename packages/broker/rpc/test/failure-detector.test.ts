@@ -35,14 +35,14 @@ describe('the liveness timeout of a peer', () => {
     expect(detector.slowness(other, 0)).toBeGreaterThan(4)
   })
 
-  test('grows after a false alarm, in which the peer responds again on a new stream', () => {
+  test('grows after a false alarm, where a peer that was considered dead responds on a new stream', () => {
     const detector = new FailureDetector()
     detector.gaveUp(peer, 1_000)
     detector.heard(peer, { gapMs: 5, nowMs: 2_500 })
     expect(detector.slowness(peer, 2_500)).toBe(2)
   })
 
-  test('at most doubles with each gap, no matter how many channels report the gap', () => {
+  test('grows by at most a factor of two per gap, no matter how many channels report the gap', () => {
     const detector = new FailureDetector()
     const slowness = [10_000, 13_000, 16_000, 19_000].map((nowMs) => {
       for (const lateMs of [0, 150, 900]) detector.heard(peer, { gapMs: 2_000 + lateMs, nowMs: nowMs + lateMs })
@@ -57,7 +57,7 @@ describe('the liveness timeout of a peer', () => {
     expect(detector.slowness(peer, 40_000)).toBe(2)
   })
 
-  test('at most doubles after a single pause of this process', () => {
+  test('grows by no more than a factor of two after this process pauses once', () => {
     const detector = new FailureDetector()
     detector.delayed(9_000)
     expect(detector.slowness(peer, 0)).toBe(2)
@@ -92,7 +92,7 @@ describe('the liveness timeout of a peer', () => {
   })
 })
 
-test('distinguishes one silent peer from all peers being silent', () => {
+test('can tell whether only one peer is silent or all peers are', () => {
   const detector = new FailureDetector()
   detector.heard(peer, { gapMs: 200, nowMs: 1_000 })
   expect(detector.othersAreSilent(peer, 1_000)).toBe(false)

@@ -9,7 +9,7 @@ describe('the handshake', () => {
     expect(checkGreeting(greeting, self)).toEqual({ ok: true, value: { nodeId: 2, incarnationId: 'theirs' } })
   })
 
-  test('is accepted if the caller knows only the address of this node', () => {
+  test('is accepted if the caller knows the address of this node but not its id', () => {
     const headers = new Map([
       ['gregor-from-node-id', '2'],
       ['gregor-to-node-id', '-1'],
@@ -33,7 +33,7 @@ describe('the handshake', () => {
     { what: 'a negative node id', headers: { 'gregor-from-node-id': '-1' } },
     { what: 'a non-numeric node id', headers: { 'gregor-to-node-id': '1e3' } },
     { what: 'no incarnation', headers: { 'gregor-incarnation-id': undefined } }
-  ])('is invalid with $what', ({ what, headers }) => {
+  ])('is invalid if it has $what', ({ what, headers }) => {
     const good = { 'gregor-from-node-id': '2', 'gregor-to-node-id': '1', 'gregor-incarnation-id': 'x' }
     const all = new Map<string, string | undefined>(
       Object.entries(what === 'nothing at all' ? {} : { ...good, ...headers })

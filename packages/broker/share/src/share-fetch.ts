@@ -180,7 +180,10 @@ export class ShareFetch implements Waiter {
     if (delivered.acquired.length > 0) this.#delivered.set(partition, delivered)
   }
 
-  /** Waits for records. If there is more to scan, such as scheduled records, this only yields to the event loop. */
+  /**
+   * Waits for records. If there is more to scan (for example, scheduled records), this method just yields to the event
+   * loop instead of waiting.
+   */
   #wait(untilMs: number): Promise<void> {
     const { clock, scheduler } = this.#options.ports
     const partitions = [...this.#entries.keys()]
@@ -224,7 +227,10 @@ export class ShareFetch implements Waiter {
   }
 }
 
-/** Returns the memory for the next read, given the `bytes` read so far. Only an empty fetch waits for memory. */
+/**
+ * Returns the memory for the next read, given the `bytes` read so far. A fetch waits for memory only if it has not read
+ * anything yet.
+ */
 function capacityAfter(room: FetchMemory, bytes: number): FetchMemory {
   return {
     tryTake: (atLeastBytes, wantedBytes) => room.tryTake(atLeastBytes, wantedBytes),

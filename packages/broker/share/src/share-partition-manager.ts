@@ -23,7 +23,7 @@ export const refusalWhileOff: Refusal = { errorCode: ErrorCode.UNSUPPORTED_VERSI
 
 interface Group {
   readonly partitions: Map<string, SharePartition>
-  /** A config change resets this to undefined until the rules are resolved again. */
+  /** Reset to undefined when the config changes. It stays undefined until the rules have been resolved again. */
   rules: GroupRules | undefined
 }
 

@@ -45,7 +45,7 @@ export interface TakeOptions {
 
 /** How long a partition stays loaded after its last session ends. The delay allows for a worker restart. */
 const IDLE_MS = 300_000
-/** The minimum and maximum size of a read. Within these limits, the size depends on the requested record count. */
+/** The minimum and maximum size of a read. Within these limits, the size depends on how many records were requested. */
 const READ_BYTES = { min: 64 * 1024, max: 1024 * 1024 }
 
 const notLeader = (errorMessage: string): Refusal => ({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, errorMessage })
@@ -56,7 +56,8 @@ const stillLoading: Refusal = {
 }
 
 /**
- * The error that a fetch returns for each kind of fencing. Undefined means that the fetch reloads the state instead.
+ * The error that a fetch returns for each kind of fencing. If the value is undefined, the fetch reloads the state
+ * instead of returning an error.
  */
 const FETCH_REFUSALS: Readonly<Record<Fencing, Refusal | undefined>> = {
   'other-leader': notLeader('This broker no longer leads the partition'),
@@ -266,7 +267,9 @@ export class SharePartition implements LogWatcher {
 
   // --- lifecycle
 
-  /** Releases all locks. If `refusal` is set, fetches fail with it. Otherwise they reload the state. */
+  /**
+   * Releases all locks. If `refusal` is set, fetches fail with that error. If it is not set, fetches reload the state.
+   */
   close(refusal: Refusal | undefined): void {
     if (this.closed !== undefined) return
     this.closed = { refusal }

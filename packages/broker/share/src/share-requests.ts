@@ -164,7 +164,8 @@ function acknowledgeOne(
 }
 
 /**
- * With key ordering, a member that has not fetched from this leader yet may still hold a lock from a previous leader.
+ * When records are ordered by key, a member may still hold a lock from a previous leader even though it has not fetched
+ * from this leader yet.
  */
 function openForInheritedLocks(manager: SharePartitionManager, key: SharePartitionKey): SharePartition | undefined {
   const opened = ordersByKey(manager.rulesOf(key.groupId)) ? manager.open(key) : undefined

@@ -74,7 +74,10 @@ export class StatePersister {
     return startOffset === undefined ? undefined : { saved, startOffset }
   }
 
-  /** Returns whether the loaded state is current. The leader is not notified when offsets are altered or deleted. */
+  /**
+   * Returns whether the loaded state is still current. This check is needed because the leader is not notified when
+   * offsets are altered or deleted.
+   */
   async confirm(): Promise<boolean> {
     const { ports, key, leaderEpoch, onFenced } = this.#options
     const summary = await this.#retryUntilDone(() => ports.shareStates.readSummary(key))
@@ -114,7 +117,7 @@ export class StatePersister {
     if (fromOffset === undefined) return saved
     ports.logger.warn(
       { ...key, fromOffset, endOffset },
-      'the log has lost records that a share group had received. The new records at the same offsets will be delivered'
+      'the log has lost records that had already been delivered to a share group. The new records that reuse those offsets will be delivered too'
     )
     const { stateEpoch } = saved
     const kept = progressBefore(saved, fromOffset)

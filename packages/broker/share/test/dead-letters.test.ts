@@ -23,7 +23,7 @@ const headersOf = ({ headers }: KafkaRecord): string[] => headers.map(({ key, va
 const fieldOf = (letter: KafkaRecord, name: string): string | undefined =>
   letter.headers.find(({ key }) => key === `__dlq.errors.${name}`)?.value?.toString()
 
-test('errors.deadletterqueue.topic.name: a record that is rejected, expires or fails repeatedly is written to the topic with the cause', async () => {
+test('errors.deadletterqueue.topic.name: if a record is rejected, expires or fails repeatedly, it is written to that topic along with the cause', async () => {
   const leader = withDeadLetters({ configs: { 'share.delivery.count.limit': 2 } })
   leader.produce([{ key: 'k' }, {}, { headers: { 'expires-at': 1 } }, {}])
   const worker = leader.worker()
@@ -96,7 +96,7 @@ test('thousands of dead letters arrive exactly once, in order, with their cause'
   )
 })
 
-test('kafka#22502: a dead letter does not block its key while the topic is unavailable, and is sent by the next leader', async () => {
+test('kafka#22502: while the dead-letter topic is unavailable, a dead letter does not block its key, and the next leader sends the dead letter', async () => {
   const leader = withDeadLetters({ configs: { 'share.ordering': 'key' } })
   leader.letterCode = ErrorCode.NOT_ENOUGH_REPLICAS
   leader.produce([{ key: 'a' }, { key: 'a' }])
@@ -214,7 +214,7 @@ async function withDelays(leader = withDeadLetters({ configs: copying })): Promi
   return leader
 }
 
-test('a record that is scheduled beyond its retention time is dead-lettered an hour before it would be deleted', async () => {
+test('a record that is scheduled for after its retention period is dead-lettered an hour before it would be deleted', async () => {
   const leader = await withDelays()
   await leader.pass(7 * dayMs - 3_600_001)
   expect(leader.letters).toEqual([])
@@ -242,7 +242,7 @@ test('a scheduled record is kept if retention is increased, but is dead-lettered
   ])
 })
 
-test('records that are deleted before completion are counted, and any scheduled ones are also dead-lettered', async () => {
+test('records that are deleted before they are completed are counted, and the scheduled records among them are also dead-lettered', async () => {
   const leader = await withDelays()
   leader.produce(3)
   const worker = leader.worker('b')
@@ -259,7 +259,7 @@ test('records that are deleted before completion are counted, and any scheduled 
   expect(leader.states.of(leader.key).startOffset).toBe(14)
 })
 
-test('a new leader counts the records that were deleted while the group was not loaded on any leader', async () => {
+test('a new leader counts the records that were deleted while no leader had the group loaded', async () => {
   const leader = await withDelays(new Leader())
   leader.log.changeLeader()
   leader.log.startOffset = 2

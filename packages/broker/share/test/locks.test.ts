@@ -3,7 +3,7 @@ import { batchesOf, ErrorCode } from '@gregor/protocol'
 import { Leader } from './support/leader.ts'
 
 describe('acquiring', () => {
-  test('members get different records, and a complete batch may exceed maxRecords', async () => {
+  test('members get different records, and a member may get more than maxRecords so that a batch is not split', async () => {
     const leader = new Leader()
     for (let batch = 0; batch < 4; batch++) leader.produce(10)
     expect(await leader.worker('a').take({ maxRecords: 5 })).toBe('0-9')
@@ -12,7 +12,7 @@ describe('acquiring', () => {
     expect(await leader.worker('d').take()).toBe('')
   })
 
-  test('an exact limit splits a batch, and the response omits batches that contain no acquired records', async () => {
+  test('an exact record limit can split a batch, and the response omits batches that contain no acquired records', async () => {
     const leader = new Leader()
     for (let batch = 0; batch < 3; batch++) leader.produce(10)
     const [a, b] = [leader.worker('a'), leader.worker('b')]
@@ -164,7 +164,7 @@ describe('acknowledging', () => {
     expect(leader.report().counts.acquired).toBe(5)
   })
 
-  test('a ShareFetch can reacquire the records that it releases, and still fetches if an acknowledgement is invalid', async () => {
+  test('a ShareFetch can reacquire the records that it releases, and it still fetches records even if one of its acknowledgements is invalid', async () => {
     const leader = new Leader()
     leader.produce(2)
     const worker = leader.worker()
@@ -265,7 +265,7 @@ describe('lock expiry', () => {
     }
   })
 
-  test('a lowered limit also applies to records that already exceed it', async () => {
+  test('when the delivery count limit is lowered, it also applies to records that already exceed the new limit', async () => {
     const leader = new Leader()
     leader.produce(1)
     const worker = leader.worker()

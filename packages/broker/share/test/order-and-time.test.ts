@@ -26,7 +26,7 @@ describe('ordering by key', () => {
     expect(await b.take()).toBe('1#3 3-4#2')
   })
 
-  test("a key's next record waits until the previous one is saved as complete", async () => {
+  test('the next record with the same key is held back until the completion of the previous record has been saved', async () => {
     const leader = new Leader({ configs: byKey })
     leader.produce(keyed('aa'))
     const [a, b] = [leader.worker('a'), leader.worker('b')]
@@ -93,7 +93,7 @@ describe('ordering by key', () => {
     expect(await b.take()).toBe('0#2')
   })
 
-  test('an unclaimed lock from a previous leader lasts one lock duration, even across another leader change', async () => {
+  test('a lock from a previous leader that no member claims is held for one lock duration, even if the leader changes again', async () => {
     const { leader, b } = await afterLeaderChange()
     await b.settle('accept', await b.take())
     await leader.pass(20_000)
@@ -105,7 +105,7 @@ describe('ordering by key', () => {
     expect(await b.take()).toBe('0-1#2')
   })
 
-  test('a delivery is saved first, so the record is not delivered if the leader changes before the save', async () => {
+  test('a record is not delivered if the leader changes before the delivery is saved, because deliveries are saved first', async () => {
     const leader = new Leader({ configs: byKey })
     const [a, b] = [leader.worker('a'), leader.worker('b')]
     await Promise.all([a.take(), b.take()])
@@ -136,7 +136,7 @@ describe('ordering by key', () => {
     expect(await other.take()).toBe('0#2')
   })
 
-  test('records of an unreadable batch are delivered one at a time, after earlier records and before later ones', async () => {
+  test('the records in an unreadable batch are delivered one at a time, after all earlier records and before any later ones', async () => {
     const leader = new Leader({ configs: byKey })
     leader.produce(keyed('a'))
     leader.log.append(

@@ -107,7 +107,7 @@ describe('leader and coordinator changes', () => {
     expect(await worker.settle('accept', '0')).toBe('NOT_LEADER_OR_FOLLOWER')
   })
 
-  test('a stale leader confirms no acknowledgements, even if it does not know that it was replaced', async () => {
+  test('a stale leader does not confirm any acknowledgements, even if it is unaware that it has been replaced', async () => {
     const leader = new Leader()
     leader.produce(2)
     const worker = leader.worker()
@@ -168,7 +168,7 @@ describe('leader and coordinator changes', () => {
 })
 
 describe('offsets without records', () => {
-  test('records count as complete once the log has deleted them, regardless of their state', async () => {
+  test('once records have been deleted from the log, they count as complete no matter what state they were in', async () => {
     const leader = new Leader({ configs: { 'share.release.backoff.mode': 'fixed' } })
     leader.produce(4)
     leader.produce(4)
@@ -183,7 +183,7 @@ describe('offsets without records', () => {
     expect(leader.report()).toMatchObject({ startOffset: 6, counts: { backoff: 0, acquired: 2 } })
   })
 
-  test('records count as complete if compaction removes them, whether or not they have been delivered', async () => {
+  test('records that compaction has removed count as complete, whether or not they were delivered', async () => {
     const leader = new Leader()
     for (let batch = 0; batch < 2; batch++) leader.produce(2)
     const worker = leader.worker()

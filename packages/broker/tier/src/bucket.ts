@@ -27,8 +27,8 @@ export class ConditionRefusedError extends BucketError {
 }
 
 /**
- * The longest time that an upload can take to reach the bucket after it has apparently failed or after the partition's
- * leader has changed.
+ * The longest time that an upload can still take to reach the bucket, measured from when the upload appears to have
+ * failed or from when the partition's leader changes.
  */
 export const LATE_UPLOAD_MS = 15 * 60_000
 
@@ -64,7 +64,10 @@ export interface Bucket {
     options?: { readonly ifAbsent?: boolean; readonly signal?: AbortSignal }
   ): Promise<void>
   get(key: string, range?: ObjectRange): Promise<Buffer>
-  /** Returns one sorted page of the keys that have the prefix. The page starts after the key `after`. */
+  /**
+   * Returns one page of the keys that have the given prefix, in sorted order. The page starts with the first key that
+   * follows `after`.
+   */
   list(
     prefix: string,
     after?: string

@@ -10,7 +10,10 @@ import type { TierServices } from './services.ts'
 export class Catalog {
   readonly #services: TierServices
   readonly #log: PartitionLog
-  /** The objects by key, each with the offset up to which it matches the log. Undefined until the first listing. */
+  /**
+   * The objects, indexed by key. Each entry includes the offset up to which the object matches the log. Undefined until
+   * the objects have been listed for the first time.
+   */
   #objects: Map<string, Shared> | undefined
   #chain: { readonly startOffset: number; readonly links: readonly Link[] } | undefined
   #listing: Promise<void> | undefined

@@ -33,7 +33,10 @@ export class ClusterPrefix {
     return this.#claiming
   }
 
-  /** Returns the marker and objects of the cluster that owns the prefix, or undefined if the prefix has no owner. */
+  /**
+   * Returns the marker of the cluster that owns the prefix, along with a view of that cluster's objects. Returns
+   * undefined if the prefix has no owner.
+   */
   async look(): Promise<{ readonly marker: Marker; readonly bucket: Bucket } | undefined> {
     const marker = await readMarker(this.#options)
     return marker && { marker, bucket: rootedBucket(this.#options.bucket, () => this.#directory(marker.root)) }

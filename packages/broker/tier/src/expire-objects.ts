@@ -16,7 +16,9 @@ interface Expiring {
 /** How long to wait for followers to persist a new log start offset. After a timeout, the next round tries again. */
 const START_TIMEOUT_MS = 10_000
 
-/** Returns the objects that are below the log start offset, plus any expired objects from a divergent history. */
+/**
+ * Returns the objects that are below the log start offset, plus any expired objects that belong to a divergent history.
+ */
 export function obsoleteObjects({ log, catalog, services }: Expiring): TierObject[] {
   const used = new Set(catalog.chain.map(({ object }) => object))
   const retentionMs = log.config['cleanup.policy'].includes('delete') ? log.config['retention.ms'] : -1
@@ -74,7 +76,10 @@ export async function skipDeleted(expiring: Expiring): Promise<void> {
   if (Number(noted?.toString()) >= next) await raiseStart(expiring, Offset(next))
 }
 
-/** A discarded history may have left a higher start offset in the bucket, which would make a restore skip records. */
+/**
+ * A discarded history may have left a start offset in the bucket that is higher than the log's. That offset would cause
+ * a restore to skip records.
+ */
 export async function correctStartNote({ services, log, signal }: Expiring): Promise<void> {
   const { bucket } = services.ports
   const noted = await getIfExists(bucket, startKey(log.identity))

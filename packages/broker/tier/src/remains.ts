@@ -12,7 +12,7 @@ import { surveyPartition } from './topics/survey-topic.ts'
 const OPTIONAL_TIMEOUT_MS = 3000
 const RETRY_MS = 2000
 
-/** Looks up a partition's data in the bucket when its new leader has an empty log. */
+/** When a partition's new leader has an empty log, this class looks for the partition's data in the bucket. */
 export class Remains {
   readonly #services: TierServices
   readonly #onProblem: (log: PartitionLog, problem: TierProblem) => void
@@ -75,7 +75,7 @@ export class Remains {
     // An object with this epoch or a higher one was uploaded by a later leader or belongs to a discarded history.
     const objects = listed.flatMap((one) => parseObject(one) ?? []).filter(({ lastEpoch }) => lastEpoch < leaderEpoch)
     if (objects.length === 0) return undefined
-    // Keep the gaps so that the leader reports them. Otherwise, retention would delete the objects before a gap.
+    // Keep the gaps so that the leader reports them. Otherwise, retention would delete the objects that precede a gap.
     const options = { bucket: ranges, footers, history: histories.of(identity.topicId), keepsGaps: true }
     const survey = await surveyPartition(identity, objects, options)
     return survey.chain.length === 0 ? undefined : survey

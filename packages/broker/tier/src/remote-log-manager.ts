@@ -28,7 +28,10 @@ export class RemoteLogManager {
 
   readonly coldRecordsOf: ColdRecordsOf = (log) => this.#partitionOf(log)?.reader
 
-  /** The bucket cannot delay a failover, because it is not accessed until the next round or cold read. */
+  /**
+   * The bucket cannot delay a failover, because the new leader does not access the bucket until the next round or the
+   * next cold read.
+   */
   becomeLeader(log: PartitionLog): void {
     this.resign(log)
     this.#led.set(log, undefined)

@@ -51,8 +51,8 @@ export class TieredPartition {
     this.reader.forgetDeletedDamage()
     this.#isDue = true
     if (!this.#isRunning) void this.#run()
-    // Update the backlog, because it keeps growing while a slow bucket delays the round. Errors can be ignored here,
-    // since the log reports them itself.
+    // Update the backlog, because it keeps growing while the round is waiting for a slow bucket. Errors can be ignored
+    // here, since the log already reports them.
     else this.#checkSegments().catch(() => {})
   }
 
@@ -78,7 +78,7 @@ export class TieredPartition {
       tierEndOffset,
       logEndOffset,
       localBytes: log.sizeBytes,
-      // The bucket is not listed for a log that has never had a record.
+      // If the log has never contained a record, there is no need to list the bucket.
       remote:
         catalog.isListed || logEndOffset === 0 ? { objects: catalog.chain.length, bytes: remoteBytes } : undefined,
       toUpload: {

@@ -20,14 +20,19 @@ describe('ClusterPrefix', () => {
     ['', ''],
     ['team', 'team/'],
     ['/a/b//', 'a/b/']
-  ])('stores the marker under prefix "%s", and the objects in the cluster\'s directory', async (prefix, directory) => {
-    const { bucket, nodeOf } = world()
-    bucket.pageSize = 1
-    const own = nodeOf('A', prefix).bucket
-    await Promise.all([own.put('t/1', body), own.put('t/2', body)])
-    expect([...bucket.objects.keys()]).toEqual(['gregor-cluster.json', 'A/t/1', 'A/t/2'].map((key) => directory + key))
-    expect((await listAll(own, 't/')).map(({ key }) => key)).toEqual(['t/1', 't/2'])
-  })
+  ])(
+    'with the prefix "%s", the marker is stored directly under the prefix and the objects are stored in the cluster\'s directory',
+    async (prefix, directory) => {
+      const { bucket, nodeOf } = world()
+      bucket.pageSize = 1
+      const own = nodeOf('A', prefix).bucket
+      await Promise.all([own.put('t/1', body), own.put('t/2', body)])
+      expect([...bucket.objects.keys()]).toEqual(
+        ['gregor-cluster.json', 'A/t/1', 'A/t/2'].map((key) => directory + key)
+      )
+      expect((await listAll(own, 't/')).map(({ key }) => key)).toEqual(['t/1', 't/2'])
+    }
+  )
 
   test('if two clusters claim a prefix concurrently, exactly one gets it, and all of its nodes can use it', async () => {
     const { nodeOf } = world()

@@ -29,7 +29,7 @@ test.each([
   expect(lineageIn(twoTerms(), term, index)).toBe(lineage)
 })
 
-test('a quorum that was recovered from a stale copy keeps the objects from terms that it no longer knows', () => {
+test('a quorum that was recovered from a stale copy keeps the objects from terms that it no longer knows about', () => {
   const image = twoTerms()
   image.replay(1000, recoveryRecords(image, 1000))
   expect([lineageIn(image, other, 70), lineageIn(image, other, 1001)]).toEqual(['unknown', 'discarded'])

@@ -70,7 +70,7 @@ describe('uploads', () => {
     }
   )
 
-  test('KAFKA-20609: a record with a future timestamp blocks neither the upload nor the local deletion of its segment', async () => {
+  test('KAFKA-20609: a record with a future timestamp does not prevent its segment from being uploaded or deleted locally', async () => {
     const config = {
       'remote.copy.lag.ms': -1,
       'local.retention.ms': 20_000,

@@ -7,7 +7,10 @@ import { ConflictError } from './errors.ts'
 import { quorumState } from './brokers/quorum-state.ts'
 import type { AdminRequest, AdminServer, Session } from './session.ts'
 
-/** The node that has the requested state. With `leaders`, any broker gathers the state from the partition leaders. */
+/**
+ * Identifies the node that holds the requested state. If the target is `leaders`, the request can go to any broker, and
+ * that broker gathers the state from the partition leaders.
+ */
 type Target =
   | { readonly runsOn: 'controller' }
   | { readonly runsOn: 'coordinator'; readonly group: string }
@@ -83,8 +86,8 @@ async function controllerServer(
   const member = members.find(({ id }) => id === leader)
   const host = broker?.host ?? member?.host
   if (leader < 0 || host == null) throw new KafkaError('there is no active controller; `gregor quorum` shows why')
-  // A dedicated controller reports its admin port only if admin.port is set. Otherwise, assume that it uses the same
-  // port as a broker.
+  // A dedicated controller reports its admin port only if admin.port is set. If it does not report one, assume that it
+  // uses the same admin port as a broker.
   const port = member?.adminPort ?? (await portOf(broker?.id ?? brokers.find(({ fenced }) => !fenced)?.id ?? leader))
   return port === undefined ? [] : [{ id: leader, host, port }]
 }

@@ -1,13 +1,15 @@
 import type { Address, ClientContext } from '@gregor/client'
 
-/** The admin port of a node. The command line uses the address, and a broker uses the node id. */
+/**
+ * The admin port of a node. The CLI identifies the node by its address, whereas a broker identifies it by its node id.
+ */
 export type AdminServer = Address & { readonly id: number }
 
 export interface AdminRequest {
   /** Default: GET. */
   readonly method?: 'GET' | 'POST'
   readonly url: string
-  /** Whether the route checks permissions. If it does, it needs the caller's certificate and credentials. */
+  /** Whether the route checks permissions. If so, the request must include the caller's certificate and credentials. */
   readonly needsLogin?: boolean
   readonly timeoutMs?: number | undefined
 }
@@ -27,8 +29,8 @@ export interface Session extends ClientContext {
   /** The id of the broker in which the session runs. Undefined on the command line. */
   readonly nodeId?: number
   /**
-   * Writes details to the audit log that the Kafka request does not contain, such as an old value. It is set only
-   * inside a broker.
+   * Adds details to the audit log. These are details that the Kafka request does not contain, such as an old value.
+   * This function is set only inside a broker.
    */
   readonly audit?: (change: {
     readonly operation: string

@@ -43,7 +43,10 @@ export class Cluster {
     this.#advice = options.advice
   }
 
-  /** Connects to the first reachable broker, trying the bootstrap addresses before the brokers in the metadata. */
+  /**
+   * Connects to the first reachable broker. Tries the bootstrap addresses first, and then the brokers that are listed
+   * in the metadata.
+   */
   async any(): Promise<Connection> {
     if (this.#any?.open === true) return this.#any
     const failures: KafkaError[] = []

@@ -45,8 +45,8 @@ export async function listOffsets(
 }
 
 /**
- * Returns the partitions (as `partitionText`) whose leader has a storage error. The metadata does not reveal such
- * errors, because a broker remains the leader if no other replica is eligible. Unreachable leaders are skipped.
+ * Returns the partitions whose leader has a storage error, formatted with `partitionText`. The metadata does not reveal
+ * such errors, because a broker remains the leader if no other replica is eligible. Unreachable leaders are skipped.
  */
 export async function failedLeaderLogs(cluster: Cluster, partitions: readonly TopicPartition[]): Promise<Set<string>> {
   const failed = new Set<string>()
@@ -79,7 +79,7 @@ async function listOffsetsAt(
   )
 }
 
-/** Returns the offset for a timestamp or a `logPlace` in each partition. */
+/** Returns, for each partition, the offset that corresponds to a timestamp or to a `logPlace`. */
 export async function offsetsAt(
   cluster: Cluster,
   partitions: readonly TopicPartition[],

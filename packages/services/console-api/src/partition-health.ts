@@ -21,7 +21,7 @@ export function partitionFactsOf(node: Node): (partition: PartitionImage) => Par
   }
 }
 
-/** Classifies partitions as the health checks do, so that all pages show the same counts. */
+/** Classifies partitions in the same way as the health checks, so that all pages show the same counts. */
 export function healthOf(node: Node): (partition: PartitionImage) => PartitionHealth {
   const factsOf = partitionFactsOf(node)
   return (partition) => partitionHealth(factsOf(partition))

@@ -17,6 +17,6 @@ export const httpMetrics = defineMetrics({
   streams: {
     name: 'gregor_http_streams',
     type: 'gauge',
-    help: 'Open streaming HTTP responses, such as those of consumers.'
+    help: 'Number of streaming HTTP responses that are currently open, such as those sent to consumers.'
   }
 })

@@ -13,7 +13,10 @@ export interface Route {
   readonly path: string
   /** One sentence for the reference page. */
   readonly doc: string
-  /** For example 'Write on the topic'. This is enforced by the handler's Kafka requests or by `caller.require`. */
+  /**
+   * The required permission, such as 'Write on the topic'. It is enforced either by the Kafka requests that the handler
+   * sends or by `caller.require`.
+   */
   readonly permission: string
   /**
    * Determines who may call the route. `users` (the default) allows clients that could use the Kafka port. `guests`
@@ -24,7 +27,9 @@ export interface Route {
   readonly isReadOnly?: true
   /** Set for a GET route that delivers its data only once. HEAD is rejected, because it would discard the data. */
   readonly consumes?: true
-  /** If the query string has this parameter, a GET request to the route joins a group. */
+  /**
+   * The name of a query parameter. If a GET request to this route includes the parameter, the request joins a group.
+   */
   readonly joinsBy?: string
   readonly handle: (request: HttpRequest) => HttpResponse | Promise<HttpResponse>
 }

@@ -29,7 +29,7 @@ export class Comparer {
     this.#formats = formats
   }
 
-  /** If `isLookup` is set, a schema is accepted even if it could no longer be registered. */
+  /** If `isLookup` is set, a schema is accepted even if registering it would no longer be allowed. */
   async parse(
     state: RegistryState,
     sent: Proposal,

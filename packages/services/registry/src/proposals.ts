@@ -33,7 +33,8 @@ export interface Submission {
 }
 
 /**
- * Finds a matching version. Producers re-register their schemas on every start, so any broker can serve this lookup.
+ * Finds a matching version. Any broker can serve this lookup, which matters because producers re-register their schemas
+ * every time they start.
  */
 export async function findRegistered(
   setting: Setting,

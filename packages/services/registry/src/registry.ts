@@ -44,7 +44,10 @@ export class Registry {
     return this.#resolved({ ...content, subject: use.subject, version: use.version, deleted: use.deleted })
   }
 
-  /** Returns the schema that a record refers to. The subjects of the record's topic determine the id's context. */
+  /**
+   * Returns the schema that a record refers to. The context in which the id is looked up is determined by the subjects
+   * of the record's topic.
+   */
   async schemaInTopic(caller: Caller, tag: SchemaTag, topic: string): Promise<ResolvedSchema | undefined> {
     const ofValue = await this.schemaOf(caller, tag, `${topic}-value`)
     return ofValue === undefined || topicOf(ofValue.subject) === topic
@@ -153,7 +156,10 @@ export class Registry {
     })
   }
 
-  /** The source is built lazily. Few responses need it, and the references may be missing from a copied topic. */
+  /**
+   * The source is built lazily, because few responses need it, and because the referenced schemas may be missing if the
+   * topic is a copy.
+   */
   #resolved(version: Version): ResolvedSchema {
     const { state } = this.store.reader
     let source: SchemaSource | undefined

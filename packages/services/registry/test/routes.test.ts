@@ -107,7 +107,7 @@ describe('registration', () => {
     expect(await register('j', { schemaType: 'JSON', schema: '{"title":"J","type":"object"}' })).toBe(1)
   })
 
-  test('a Protobuf schema gets the same id as text and as a descriptor', async () => {
+  test('a Protobuf schema gets the same id whether it is registered as text or as a descriptor', async () => {
     const { ask, register } = new Registries()
     await register('p', { schemaType: 'PROTOBUF', schema: 'syntax = "proto3"; message M { int32 a = 1; }' })
     const serialized = await ask('GET /schemas/ids/1?format=serialized')
@@ -115,7 +115,7 @@ describe('registration', () => {
     expect(await register('p', serialized)).toBe(1)
   })
 
-  test('metadata is inherited and merged with the config', async () => {
+  test("a new version inherits the previous version's metadata, which is merged with the metadata from the config", async () => {
     const { ask, register } = new Registries()
     await ask('PUT /config/s', { compatibilityGroup: 'major', overrideMetadata: { properties: { team: 'x' } } })
     await register('s', { ...first, metadata: { properties: { major: '1' } } })
@@ -227,7 +227,7 @@ describe('modes', () => {
 })
 
 describe('contexts', () => {
-  test('each context has its own id sequence and is searched after the default context', async () => {
+  test('each context has its own id sequence, and lookups try the default context before the others', async () => {
     const { ask } = await filled()
     expect(await ask('POST /contexts/.c/subjects/t/versions', third)).toEqual({ id: 1 })
     expect([await ask('GET /subjects'), await ask('GET /contexts/.c/subjects')]).toEqual([[':.c:t', 's'], [':.c:t']])
@@ -324,7 +324,7 @@ describe('permissions', () => {
     expect(await ask(line, body, { permissions: [permission] })).not.toBe(40301)
   })
 
-  test('a caller cannot see an unauthorized subject unless a readable schema references it', async () => {
+  test('a caller cannot see a subject that it lacks permission for, unless the subject is referenced by a schema that the caller can read', async () => {
     const { ask, register } = new Registries()
     const as = { permissions: all }
     await register('part', avro('Part', 'a'))

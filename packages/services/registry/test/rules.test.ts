@@ -27,7 +27,7 @@ test.each<[string, object, boolean]>([
   ['a read rule', domain({ mode: 'READ' }), false],
   ['a migration rule', { migrationRules: [{ ...hide, mode: 'UPGRADE' }] }, false],
   ['no rules', { domainRules: [] }, false]
-])('a schema with %s (%j) blocks writes: %s', async (_, ruleSet, prevents) => {
+])('whether a schema with %s (%j) blocks writes: %s', async (_, ruleSet, prevents) => {
   const { register, problemOf } = setUp()
   await register('t-value', { ...avro('A'), ruleSet })
   expect(await problemOf('t-value')).toEqual(prevents ? named : undefined)
@@ -43,7 +43,7 @@ test.each(['defaultRuleSet', 'overrideRuleSet'])("a config's %s also applies to 
   }
 })
 
-test('a rule of an indirectly referenced schema prevents writes', async () => {
+test('a rule prevents writes even if it belongs to a schema that is referenced only indirectly', async () => {
   const { register, problemOf } = setUp()
   const referring = (name: string, to: string) => ({
     schema: JSON.stringify({ type: 'record', name, fields: [{ name: 'inner', type: to }] }),
@@ -55,7 +55,7 @@ test('a rule of an indirectly referenced schema prevents writes', async () => {
   expect(await problemOf('t-value')).toEqual(named)
 })
 
-test('reading a record reports the rules that would change its value', () => {
+test('when a record is read, the rules that would change its value are reported', () => {
   expect(readRulesOf({ ruleSet: domain() })).toEqual({ names: ['hide'], transformPayload: false })
   expect(readRulesOf({ ruleSet: { encodingRules: [hide] } })).toEqual({ names: ['hide'], transformPayload: true })
   for (const changes of [{ kind: 'CONDITION' }, { mode: 'WRITE' }, { disabled: true }])

@@ -36,7 +36,7 @@ test('reads and rejected changes do not create the _schemas topic', async () => 
   expect(log.current).toBeUndefined()
 })
 
-test('the first change is applied even if a large registry makes it slow', async () => {
+test('the first change is applied even if it takes a long time because the registry is large', async () => {
   const registries = new Registries()
   registries.log.beforeAppend = async () => (registries.nowMs += 60_000)
   expect(await registries.register('a', a)).toBe(1)
@@ -58,7 +58,7 @@ describe('no id is assigned twice', () => {
     expect(new Set(ids)).toEqual(new Set([1, 2, 3]))
   })
 
-  test('when the leader is replaced and re-elected after it picks an id but before it writes the id', async () => {
+  test('when the leader picks an id, and is then replaced and re-elected before it writes that id', async () => {
     const { register, log } = new Registries()
     await register('a', a)
     log.beforeAppend = async () => {

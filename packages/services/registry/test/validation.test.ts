@@ -57,7 +57,7 @@ test.each([CompressionCodec.NONE, CompressionCodec.GZIP])(
   }
 )
 
-test('record validation accepts a schema id from when it is registered until it is permanently deleted', async () => {
+test('record validation accepts a schema id from the time the schema is registered until it is permanently deleted', async () => {
   const { register, ask, refused } = setUp()
   const record = { value: tagged(1) }
   expect(await refused(record)).toEqual([0])
@@ -107,7 +107,7 @@ test('record validation limits both its response size and the number of concurre
   })
 })
 
-test('without a leader, record validation accepts known ids but throws for unknown ids instead of reporting them as invalid', async () => {
+test('if there is no leader, record validation still accepts known ids, and it throws on an unknown id instead of reporting the id as invalid', async () => {
   const { register, log, refused } = setUp()
   await register('t-value', avro('A'))
   await refused({ value: tagged(1) })

@@ -40,7 +40,10 @@ export const faultCodes = {
   busy: RestCode.unavailable
 } as const
 
-/** This code has status 503, so that load balancers and `curl --retry` back off and retry. Confluent uses 500. */
+/**
+ * This error code is sent with HTTP status 503, so that load balancers and `curl --retry` back off and retry. Confluent
+ * sends it with status 500.
+ */
 const RETRIABLE_CODE = 50003
 
 export function restError(code: RestCode, message: string): HttpError {

@@ -25,7 +25,10 @@ export interface Summary {
   observe(value: number): void
 }
 
-/** A metrics registry. Get an instrument once per label set and keep it, because lookups are too slow for hot paths. */
+/**
+ * A metrics registry. Lookups are too slow for hot paths, so look up an instrument once for each label set and keep a
+ * reference to it.
+ */
 export interface Metrics {
   counter(definition: MetricDefinition, labels?: Readonly<Record<string, string>>): Counter
   gauge(definition: MetricDefinition, labels?: Readonly<Record<string, string>>): Gauge

@@ -2,7 +2,10 @@ import { RE2JS, RE2JSException } from 're2js'
 
 /** Longer expressions are rejected, because compile time grows with length. */
 const PATTERN_LENGTH_MAX = 1000
-/** The limit on the sum of all repetition counts, because `(a{30}){30}` compiles to 900 copies of `a`. */
+/**
+ * The limit on the sum of all repetition counts. A limit is needed because a pattern such as `(a{30}){30}` compiles to
+ * 900 copies of `a`.
+ */
 const REPETITIONS_MAX = 200
 
 export type Pattern = (text: string) => boolean

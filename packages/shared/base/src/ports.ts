@@ -7,7 +7,10 @@
 export interface Clock {
   /** Fractional milliseconds since an arbitrary origin. Never decreases. Use it for durations and deadlines. */
   monotonicMs(): number
-  /** Milliseconds since 1970. It can jump, so use it only for record timestamps, display and `untilNextTick`. */
+  /**
+   * Milliseconds since 1970. The wall clock can jump, so use this value only for record timestamps, for display and for
+   * `untilNextTick`.
+   */
   wallMs(): number
 }
 

@@ -47,7 +47,10 @@ export function transientErrorCode(error: unknown): TransientErrorCode | undefin
   return transientErrorCode(cause) ?? codes.find((passes) => isNamedIn(String(message), passes))
 }
 
-/** LevelDB errors contain the text. Node worker errors contain the code ("Worker initialization failure: EMFILE"). */
+/**
+ * A LevelDB error message contains the description of the error. A message from a Node worker contains the error code
+ * instead ("Worker initialization failure: EMFILE").
+ */
 function isNamedIn(message: string, code: TransientErrorCode): boolean {
   return message.includes(transientErrors[code].text) || message.endsWith(`: ${code}`)
 }

@@ -6,7 +6,8 @@ const ITEMS_PER_SLICE_MAX = 32
 
 /**
  * Spreads the processing of many items over several event-loop iterations, so that records and heartbeats are not held
- * up. An item is processed immediately if the current time slice has time left. Otherwise, it waits in a FIFO queue.
+ * up. An item is processed immediately if the current time slice has not run out. Otherwise, the item waits in a FIFO
+ * queue.
  */
 export class TimeSlicedQueue<Item> {
   readonly #scheduler: Scheduler
@@ -51,7 +52,10 @@ export class TimeSlicedQueue<Item> {
     return this.idle && this.#canContinue()
   }
 
-  /** Schedules the next time slice as soon as the current one starts, because its work may add more items. */
+  /**
+   * Schedules the next time slice as soon as the current one starts, because the work done in the current slice may add
+   * more items to the queue.
+   */
   #startSlice(): void {
     this.#scheduled = true
     this.#left = ITEMS_PER_SLICE_MAX

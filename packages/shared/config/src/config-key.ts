@@ -17,11 +17,14 @@ export interface ConfigKey<Value = unknown> {
   readonly also?: number
   /** The allowed values of a string, or of each member of a list. */
   readonly allowed?: readonly string[]
-  /** The pattern that a string or list must match, with a description. */
+  /** The pattern that a string or list must match, along with a description of that pattern. */
   readonly form?: { readonly pattern: RegExp; readonly words: string }
   /** Can be changed without a restart. */
   readonly dynamic?: boolean
-  /** A `listener.name.NAME.` prefix lets the key be changed without a restart for one broker's listener (KIP-226). */
+  /**
+   * The key can be changed for a single listener on a single broker without a restart. This is done by adding the
+   * `listener.name.NAME.` prefix to the key (KIP-226).
+   */
   readonly dynamicForListener?: boolean
   /** Marks a config that triggers a temporary action. It can only be set dynamically, and only for a single broker. */
   readonly whileRunning?: boolean

@@ -7,7 +7,8 @@ export type ParsedConfig<Value> =
 const typeBounds = {
   short: { min: -(2 ** 15), max: 2 ** 15 - 1 },
   int: { min: -(2 ** 31), max: 2 ** 31 - 1 },
-  // The bound for a long is 2^63, because that is what Kafka's Long.MAX_VALUE defaults round to as doubles.
+  // The bound for a long is 2^63. Some of Kafka's defaults are Long.MAX_VALUE, which rounds to 2^63 when it is stored
+  // as a double.
   long: { min: -(2 ** 63), max: 2 ** 63 },
   double: { min: -Number.MAX_VALUE, max: Number.MAX_VALUE }
 }

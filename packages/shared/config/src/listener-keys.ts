@@ -8,7 +8,7 @@ const listenerPrefix = 'listener.name.'
 /** A config name that sets a key for one listener. */
 interface ScopedName {
   readonly key: ConfigKey
-  /** The listener, with the mechanism if there is one: `external` or `external.plain`. */
+  /** The listener name, followed by the SASL mechanism if there is one. For example, `external` or `external.plain`. */
   readonly of: string
 }
 
@@ -18,7 +18,7 @@ export interface ListenerScope {
   readonly mechanism?: string
 }
 
-/** Returns the prefixed config name that applies a key only to this scope. */
+/** Returns the prefixed config name that is used to set `key` for this scope only. */
 export function scopedName({ listener, mechanism }: ListenerScope, key: string): string {
   const of = mechanism === undefined ? listener : `${listener}.${mechanism}`
   return `${listenerPrefix}${of.toLowerCase()}.${key}`

@@ -26,8 +26,8 @@ export function listenerValues({ values, explicit }: BrokerConfig, scope: Listen
 }
 
 /**
- * Returns the effective values that are set specifically for a listener, in the file or dynamically. A key that is not
- * set for the listener is absent, even if it is set for the broker.
+ * Returns the effective values that are set specifically for a listener, whether they come from the config file or from
+ * a dynamic config. A key that is not set for the listener is omitted, even if it is set for the broker.
  */
 export function ownListenerValues(
   image: ConfigurationsImage,

@@ -1,6 +1,9 @@
 const KNOWN_MAX = 1000
 
-/** Memoizes `resolve` per set of overrides, so that thousands of topics with the same overrides need only one call. */
+/**
+ * Memoizes `resolve` for each distinct set of overrides. If thousands of topics have the same overrides, `resolve` is
+ * called only once.
+ */
 export function oncePerOverrides<Value extends object>(
   resolve: (overrides: ReadonlyMap<string, string>) => Value
 ): (overrides: ReadonlyMap<string, string>) => Value {

@@ -15,7 +15,7 @@ const brokerPlaces = [
   { place: 'static', source: ConfigSource.staticBroker }
 ] as const satisfies readonly { readonly place: keyof BrokerConfigSources; readonly source: ConfigSource }[]
 
-/** A source that sets a key, and the name under which it sets the key. */
+/** A config source that sets a key, together with the name that the key has in that source. */
 export interface ConfigSynonym {
   readonly name: string
   readonly value: string
@@ -124,8 +124,8 @@ function ownSetting(key: ConfigKey, overrides: ReadonlyMap<string, string>, sour
 
 /**
  * Returns the sources that set a broker key under any of its synonyms. The list starts with the first source that uses
- * the key's own name. For example, `log.retention.hours` can be listed after `log.retention.ms`, but never on its own.
- * This matches Kafka.
+ * the key's own name. For example, `log.retention.hours` can be listed after `log.retention.ms`, but it is never listed
+ * unless `log.retention.ms` is also set. This matches Kafka.
  */
 function brokerSynonyms(name: string, sources: BrokerConfigSources): ConfigSynonym[] {
   const names = inheritedNames(name).flatMap((inherited) => synonymsOf(inherited))

@@ -47,7 +47,10 @@ export function checkGroupConfigs(configs: ReadonlyMap<string, string>, broker: 
   return checked
 }
 
-/** Suggests the intended key for a broker key or limit, a name from an early Kafka version, or a consumer config. */
+/**
+ * Suggests the group config that the user probably meant. The given name may be a broker config, a broker-level limit,
+ * a name from an early Kafka version, or a consumer config.
+ */
 function nearestGroupKey(name: string): string | undefined {
   const bare = name
     .replace(/^group\./, '')

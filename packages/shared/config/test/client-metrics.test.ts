@@ -22,7 +22,7 @@ test('metrics, interval.ms: a subscription specifies which metrics are sent and 
   ])
 })
 
-test('match: a client is selected if each expression matches its entire value', () => {
+test("match: a client is selected if each expression matches the entire value of the client's corresponding attribute", () => {
   const isMeant = (match: string): boolean => subscriptions({ s: { match } })[0]!.matches(client)
   expect(isMeant('client_id=flights-.*,client_software_version=4\\..*')).toBe(true)
   expect(isMeant('client_id=flights-.*,client_software_name=librdkafka')).toBe(false)

@@ -91,7 +91,7 @@ describe('a config file', () => {
     ])
   })
 
-  test('the errors list the allowed values for an invalid value, and they suggest a fix for a misspelled key', () => {
+  test('errors list the allowed values if a value is invalid, and suggest a fix if a key is misspelled', () => {
     const text = { 'num.partitions': 'many', 'min.insync.replicas': '0', 'num.patitions': '3', zzz: '1' }
     const { problems, unknown } = parseBrokerConfig(new Map(Object.entries(text)))
     expect(problems).toEqual([
@@ -157,7 +157,7 @@ describe('a per-listener key', () => {
     expect(reported('listener.name.external.num.partitions', '3')).toEqual([[], ['num.partitions']])
   })
 
-  test('is described together with its fallback names, as in Kafka', () => {
+  test('its description includes the names that it falls back to, as in Kafka', () => {
     const from = sources(file, { '1': { 'listener.name.external.ssl.client.auth': 'requested' } })
     expect(listenerKeysIn(from)).toEqual(Object.keys(file).filter((name) => name.startsWith('listener')))
     const { value, source, synonyms } = resolveBrokerEntry('listener.name.external.ssl.client.auth', from)!
@@ -251,7 +251,7 @@ describe('a broker config', () => {
     expect(names.toSorted()).toEqual(kafkaDynamicKeys.filter((name) => !fixed.includes(name)))
   })
 
-  test('is described with its source, and without a value if the key is unset', () => {
+  test('is described with its source, and has no value if the key is unset', () => {
     expect(resolveBrokerEntry('num.partitions', sources({ 'num.partitions': '4' }))).toMatchObject({
       value: '4',
       source: 4

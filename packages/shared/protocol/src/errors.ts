@@ -233,7 +233,7 @@ export const ERRORS: readonly ErrorInfo[] = [
   error('TRANSACTIONAL_ID_AUTHORIZATION_FAILED', 'Not authorized for the transactional id.'),
   error('SECURITY_DISABLED', 'Security features are disabled.'),
   error('OPERATION_NOT_ATTEMPTED', 'Not attempted: another part of the same request failed.'),
-  retriable('KAFKA_STORAGE_ERROR', 'A disk error occurred while accessing a file of the partition.'),
+  retriable('KAFKA_STORAGE_ERROR', "A disk error occurred while accessing one of the partition's files."),
   error('LOG_DIR_NOT_FOUND', 'The log directory is not configured on this broker.'),
   error('SASL_AUTHENTICATION_FAILED', 'SASL authentication failed.'),
   error('UNKNOWN_PRODUCER_ID', 'The broker has no state for this producer id.'),

@@ -21,7 +21,7 @@ export function encodeVersioned<Input>(
 export const versionedPrefix = (data: Buffer): number => new Reader(data).int16()
 
 /**
- * Decodes the output of encodeVersioned. Without `version`, the prefix is used as the version. Versions above
+ * Decodes the output of encodeVersioned. If `version` is not given, the version is read from the prefix. Versions above
  * `versionMax` are decoded as `versionMax`. This is safe because the consumer protocol only adds fields at the end.
  */
 export function decodeVersioned<Message>(

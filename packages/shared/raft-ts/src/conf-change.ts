@@ -8,7 +8,7 @@ const stepTypes = ['addVoter', 'addLearner', 'remove'] as const
 /** The change that exits a joint configuration. */
 export const leaveJoint: ConfChange = { steps: [], transition: 'auto' }
 
-/** Encodes a `config` entry as UTF-8 JSON. The entry for leaving a joint configuration is empty. */
+/** Encodes a `config` entry as UTF-8 JSON. The entry that ends a joint configuration is empty. */
 export function encodeConfChange(change: ConfChange): Uint8Array {
   if (change.steps.length === 0) return nothing
   const { steps, transition } = change

@@ -24,7 +24,10 @@ export interface LeaderState {
   readonly progress: Map<NodeId, Progress>
   /** Index of the empty entry that opened the term. */
   readonly termStart: number
-  /** A membership change may be pending at or below this index. New changes must wait until it is applied (R9). */
+  /**
+   * A membership change may be pending at or below this index. New changes must wait until this index has been applied
+   * (R9).
+   */
   pendingConfIndex: number
   /** Proposals that are not committed yet. */
   readonly uncommitted: SizedQueue
@@ -61,7 +64,7 @@ export interface Core {
   conf: ConfState
   /** The membership as of the applied index. */
   appliedConf: ConfState
-  /** The membership changes that have been handed to the driver to be applied, in order. */
+  /** The membership changes that the driver has been given to apply. They are listed in order. */
   readonly confChanges: { readonly index: number; readonly change: ConfChange }[]
   /**
    * The term in which the leader asked this member to start an election. It is set while the election is waiting for

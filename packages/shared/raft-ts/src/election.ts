@@ -90,7 +90,10 @@ export function handleVoteResponse(core: Core, message: VoteResponseMessage): vo
   countVote(core, message.from, message.granted)
 }
 
-/** Any member's commit position can be trusted. A log that has the committed entry also has all earlier entries. */
+/**
+ * It is safe to trust the commit position that any member reports. If this log contains the committed entry, it also
+ * contains all earlier entries.
+ */
 function learnCommit(core: Core, { commit = 0, commitTerm = 0 }: PreVoteResponseMessage | VoteResponseMessage): void {
   if (commit > 0 && core.log.matches({ index: commit, term: commitTerm })) core.log.commitTo(commit)
 }

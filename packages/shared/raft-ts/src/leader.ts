@@ -61,8 +61,8 @@ function handleRejection(core: Core, { message, progress }: AppendResponse): voi
   const { hintIndex, hintTerm } = message
   const hint = hintTerm > 0 ? core.log.lastOfTerm({ index: hintIndex, term: hintTerm }).index : hintIndex
   const isNews = progress.rejected(message.index, hint)
-  // This is most likely a stale response. However, the member may instead have lost its log and be rejecting entries
-  // that it previously acknowledged. Send another append to find out.
+  // This is most likely a stale response. However, it is also possible that the member has lost its log and is now
+  // rejecting entries that it previously acknowledged. Send another append to find out.
   if (isNews || progress.state === 'replicate') sendAppend(core, message.from, progress)
 }
 

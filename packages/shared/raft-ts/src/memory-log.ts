@@ -99,9 +99,9 @@ export class MemoryLog implements LogStorage {
   }
 
   /**
-   * Replaces the log with a snapshot of the local state machine. Retains `keepEntries` earlier entries for members that
-   * lag slightly. The entry at the snapshot's index must already be applied. The snapshot's confState must be the
-   * node's membership at that index.
+   * Replaces the log with a snapshot of the local state machine. The last `keepEntries` entries before the snapshot are
+   * retained for members that are slightly behind. The entry at the snapshot's index must already have been applied.
+   * The snapshot's confState must be the node's membership at that index.
    */
   compact(options: { readonly snapshot: Snapshot; readonly keepEntries?: number }): void {
     const { snapshot, keepEntries = 0 } = options

@@ -19,9 +19,9 @@ export interface PreVoteMessage extends Envelope {
 
 /**
  * The voter's commit position. A candidate that has this exact entry can commit it too. Without this hint, a candidate
- * that missed a commit notification might never win. This happens if the entry demoted the leader, because the old
- * leader no longer considers itself a voter but still rejects candidates with shorter logs. If the fields are absent or
- * 0, there is no hint.
+ * that missed a commit notification might never win an election. This can happen if the entry demoted the leader. In
+ * that case, the old leader no longer considers itself a voter, but it still rejects candidates that have shorter logs.
+ * If the fields are absent or 0, there is no hint.
  */
 interface CommitHint {
   readonly commit?: number

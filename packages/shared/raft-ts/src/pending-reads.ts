@@ -1,10 +1,13 @@
 import type { NodeId } from './types.ts'
 
-/** A read that waits until the member confirms that it was still the leader when the read arrived (thesis §6.4). */
+/**
+ * A read that is waiting for this member to confirm that it was still the leader at the time the read arrived (thesis
+ * §6.4).
+ */
 export interface PendingRead {
   readonly from: NodeId
   readonly context: number
-  /** The index that must be applied before the read. */
+  /** The log must be applied up to this index before the read can be served. */
   readonly index: number
   /** The read is confirmed once a quorum has responded to this heartbeat round. */
   readonly round: number

@@ -115,8 +115,9 @@ export class Progress {
   }
 
   /**
-   * Handles the member's rejection of an append whose previous index was `refused`. The member's log may match up to
-   * `hint`. Returns false for a stale response to an older append.
+   * Handles an append that the member rejected. `refused` is the index of the entry that preceded the append. The
+   * member's log may match the leader's log up to index `hint`. Returns false if the rejection is a stale response to
+   * an older append.
    */
   rejected(refused: number, hint: number): boolean {
     if (refused === this.match && refused > 0 && this.state !== 'snapshot')

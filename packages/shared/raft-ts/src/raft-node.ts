@@ -64,8 +64,8 @@ export class RaftNode {
 
   /**
    * Requests a linearizable read, either locally or through the leader. Each accepted read appears in exactly one
-   * Ready. It appears as a ReadState with its context, or in readsDropped if it was dropped. The caller should retry a
-   * dropped read.
+   * Ready. Normally it appears as a ReadState with its context. If the read was dropped, it appears in readsDropped
+   * instead, and the caller should retry it.
    */
   readIndex(context: number): RequestResult {
     return this.result(startRead(this.core, { context }))

@@ -66,7 +66,8 @@ export function becomeLeader(core: Core): void {
     role: 'leader',
     progress: new Map(membersOf(core.conf).map((id) => [id, new Progress(termStart, core.config)])),
     termStart,
-    // Any earlier entry may be a pending change, so a new change must wait until the term's first entry is applied.
+    // Any earlier entry may be a pending membership change, so a new change must wait until the first entry of this
+    // term has been applied.
     pendingConfIndex: termStart,
     uncommitted: new SizedQueue(),
     reads: new PendingReads(),

@@ -23,7 +23,8 @@ function enterNewerTerm(core: Core, message: RaftMessage): boolean {
   switch (message.type) {
     case 'preVote':
     case 'vote': {
-      // A member with an active leader ignores candidates (thesis §4.2.3), unless that leader requested the election.
+      // A member that has an active leader ignores candidates (thesis §4.2.3), unless the election was requested by
+      // that leader.
       const wantedByLeader = message.type === 'vote' && message.transfer
       if (hasActiveLeader(core) && !wantedByLeader) return false
       if (message.type === 'vote') becomeFollower(core, message.term, noNode)

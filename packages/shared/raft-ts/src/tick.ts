@@ -13,7 +13,8 @@ export function tickFollower(core: Core): void {
     restartElectionTimer(core)
     campaign(core)
   } else {
-    // This member cannot become leader yet. It must forget the old leader anyway, or it would block other candidates.
+    // This member cannot become leader yet, but it must still forget the old leader. Otherwise it would block other
+    // candidates.
     becomeFollower(core, core.term, noNode)
   }
 }

@@ -66,9 +66,9 @@ export interface ConfChangeStep {
 }
 
 /**
- * How a membership change is applied. `auto` applies a change of a single voter directly, and behaves like `joint` for
- * larger changes. `joint` always enters a joint configuration and exits it automatically. `jointExplicit` stays in the
- * joint configuration until the caller proposes a ConfChange without steps.
+ * How a membership change is applied. If the change affects a single voter, `auto` applies it directly. For larger
+ * changes, `auto` behaves like `joint`. `joint` always enters a joint configuration and exits it automatically.
+ * `jointExplicit` stays in the joint configuration until the caller proposes a ConfChange without steps.
  */
 export type ConfChangeTransition = 'auto' | 'joint' | 'jointExplicit'
 
@@ -89,8 +89,8 @@ export interface SoftState {
 }
 
 /**
- * The result of `readIndex(context)`. Once the state machine has applied `index`, reads from it are linearizable: they
- * reflect the state at some moment after the request (Raft thesis §6.4).
+ * The result of `readIndex(context)`. Once the state machine has applied `index`, reads from the state machine are
+ * linearizable. They reflect the state at some moment after the request was made (Raft thesis §6.4).
  */
 export interface ReadState {
   readonly context: number

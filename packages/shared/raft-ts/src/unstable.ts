@@ -3,8 +3,8 @@ import { type Write, Writes } from './writes.ts'
 import type { Entry, Snapshot } from './types.ts'
 
 /**
- * The tail of the log that is not durable yet. Its entries are either being written or have not been handed to the
- * driver.
+ * The tail of the log, which is not durable yet. Each entry is either being written or still waiting to be handed to
+ * the driver.
  *
  * Invariants: entries[i].index = offset + i. Without a snapshot, everything below `offset` is durable. With a snapshot,
  * offset >= snapshot.index + 1, and the snapshot covers everything below `offset`.

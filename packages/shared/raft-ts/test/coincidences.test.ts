@@ -308,7 +308,7 @@ describe('a dropped request', () => {
     expect(member.node.status().lastIndex - before).toBeLessThanOrEqual(1)
   })
 
-  test.each(['noLeader', 'notLeader'])('a follower reports the reason: %s', (reason) => {
+  test.each(['noLeader', 'notLeader'])('a follower reports why the request was dropped: %s', (reason) => {
     const member = new LoneMember()
     if (reason === 'notLeader') member.node.step(appendFrom2({}))
     const leaderId = reason === 'notLeader' ? 2 : -1

@@ -9,7 +9,7 @@ const conf = fc
   .map((halves) => ({ ...votersOnly([]), ...halves }))
 
 describe('a quorum', () => {
-  test('commits the highest value that has a majority in both voter sets', () => {
+  test('commits the highest value that a majority of each voter set has reached', () => {
     fc.assert(
       fc.property(conf, fc.array(fc.nat(6), { minLength: 9, maxLength: 9 }), (members, values) => {
         const valueOf = (id: number): number => values[id] ?? 0
@@ -23,7 +23,7 @@ describe('a quorum', () => {
     )
   })
 
-  test('a vote is won with a majority in each half, and lost as soon as either majority becomes impossible', () => {
+  test('a vote is won if it gets a majority in each half of the quorum, and is lost as soon as a majority becomes impossible in either half', () => {
     const votes = fc.array(fc.option(fc.boolean()), { minLength: 9, maxLength: 9 })
     fc.assert(
       fc.property(conf, votes, (members, answers) => {

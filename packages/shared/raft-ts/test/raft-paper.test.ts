@@ -83,15 +83,18 @@ describe('§5.2 leader election', () => {
     { voters: [1, 2, 3, 4, 5], votes: { 2: true, 3: false, 4: false }, role: 'candidate' },
     { voters: [1, 2, 3, 4, 5], votes: { 2: false, 3: false, 4: false }, role: 'follower' },
     { voters: [1, 2, 3], votes: { 4: true, 5: true }, role: 'candidate' }
-  ])('with voters $voters, a candidate that has its own vote and $votes becomes $role', ({ voters, votes, role }) => {
-    const member = new LoneMember({ voters, config: { preVote: false } })
-    member.node.campaign()
-    member.sync()
-    for (const [from, granted] of Object.entries(votes)) {
-      member.node.step({ type: 'voteResponse', from: Number(from), to: 1, term: 2, granted })
+  ])(
+    'with voters $voters, a candidate that votes for itself and receives the responses $votes becomes $role',
+    ({ voters, votes, role }) => {
+      const member = new LoneMember({ voters, config: { preVote: false } })
+      member.node.campaign()
+      member.sync()
+      for (const [from, granted] of Object.entries(votes)) {
+        member.node.step({ type: 'voteResponse', from: Number(from), to: 1, term: 2, granted })
+      }
+      expect(member.node.status().role).toBe(role)
     }
-    expect(member.node.status().role).toBe(role)
-  })
+  )
 
   test('B3 a candidate does not become leader until its own vote is durable, even if all other members voted for it', () => {
     const member = new LoneMember({ config: { preVote: false } })
@@ -374,7 +377,7 @@ describe('thesis §9.6 and §4.2.3, non-disruptive elections', () => {
     expect(member.node.status()).toMatchObject({ term: 2, leaderId: 2 })
   })
 
-  test('a member with an active leader still votes during a leadership transfer', () => {
+  test('during a leadership transfer, a member grants its vote even though it has an active leader', () => {
     const member = new LoneMember()
     member.node.step(heartbeat(2))
     member.sync()

@@ -11,7 +11,7 @@ import {
 import { appendFrom2, entriesOf, entry, LoneMember } from './support/lone-member.ts'
 
 describe('bugs found in other implementations', () => {
-  test('B4 if entries are overwritten and then restored, acknowledging their first write does not make them durable', () => {
+  test('B4 if entries are overwritten and then restored, an acknowledgement of the original write does not make the restored entries durable', () => {
     const member = new LoneMember()
     member.node.step(appendFrom2({ from: 2, term: 2, entries: entriesOf([2]) }))
     member.take()
@@ -42,7 +42,7 @@ describe('bugs found in other implementations', () => {
     expect(ready.messagesAfterPersist).toMatchObject([{ type: 'appendResponse', term: 4, index: 2 }])
   })
 
-  test('B4 if a snapshot replaces the entries of a pending write, acknowledging that write does not make later entries durable', () => {
+  test('B4 acknowledging a pending write whose entries were replaced by a snapshot does not mark later entries as durable', () => {
     const member = new LoneMember()
     member.node.step(appendFrom2({ term: 2, entries: entriesOf([2, 2, 2, 2]) }))
     member.take()
@@ -172,7 +172,7 @@ describe('a member that restarts', () => {
     expect(node.confState().learners).toEqual([5, 6])
   })
 
-  test('uses the membership that it has applied rather than one that a Ready has merely delivered', () => {
+  test('uses the last membership that it has applied, not one that has only been delivered in a Ready', () => {
     const log = new MemoryLog({
       confState: votersOnly([1, 2]),
       hardState: { term: 2, vote: -1, commit: 4 },

@@ -1,7 +1,8 @@
 import type { Finding } from './language.ts'
 
 /**
- * The maximum number of findings. Longer lists are not useful and cost memory, because each pair of types has its own.
+ * The maximum number of findings. Longer lists are not useful, and they cost memory because each pair of types has its
+ * own list.
  */
 export const FINDINGS_MAX = 20
 
@@ -9,7 +10,7 @@ export const FINDINGS_MAX = 20
 export class ComparisonCache {
   readonly #ids = new Map<object, number>()
   readonly #findings = new Map<string, readonly Finding[]>()
-  /** The pairs currently assumed compatible, in the order in which their comparison started. */
+  /** The pairs that are currently assumed to be compatible, in the order in which their comparisons started. */
   readonly #assumed: string[] = []
 
   compare(types: readonly object[], compare: () => readonly Finding[]): readonly Finding[] {
@@ -21,8 +22,8 @@ export class ComparisonCache {
     this.#findings.set(key, [])
     const findings = [...new Set(compare())].slice(0, FINDINGS_MAX)
     if (findings.length > 0) {
-      // Pairs that were found compatible in the meantime may have relied on the assumption that this pair is
-      // compatible.
+      // Other pairs may have been found compatible in the meantime. Those results may depend on the assumption that
+      // this pair is compatible.
       for (const assumed of this.#assumed.splice(start)) this.#findings.delete(assumed)
       this.#findings.set(key, findings)
     }

@@ -52,7 +52,10 @@ export interface SchemaFacts {
   readonly fingerprint: string
   /** For Avro, the fingerprint with references inlined. Otherwise the same as `fingerprint`. */
   readonly resolvedFingerprint: string
-  /** The full name of the Avro type or of the first Protobuf message. For JSON Schema, it is the title. */
+  /**
+   * For Avro, this is the full name of the type. For Protobuf, it is the full name of the first message. For JSON
+   * Schema, it is the title.
+   */
   readonly recordName: string | undefined
   /** Protobuf only: the full name of each message, keyed by its dot-separated indexes (`0`, `1.0`). */
   readonly messageNames: ReadonlyMap<string, string>
@@ -119,7 +122,10 @@ export interface SchemaService {
   /** Returns the text unchanged if the schema type does not support the format. */
   format(source: SchemaSource, format: SchemaFormat): Promise<Outcome<string>>
   decode(source: SchemaSource, payloads: readonly Payload[], options?: DecodeOptions): Promise<Outcome<string>[]>
-  /** Decodes with unwrapped unions and `exact`, then checks whether encoding the result gives the same bytes. */
+  /**
+   * Decodes the payloads with unwrapped unions and with the `exact` option set. Then checks whether re-encoding each
+   * result produces the original bytes.
+   */
   decodeAndCheck(source: SchemaSource, payloads: readonly Payload[]): Promise<Outcome<DecodedPayload>[]>
   /** Returns a payload for each JSON text. Avro unions may be wrapped or unwrapped. */
   encode(source: SchemaSource, texts: readonly string[], options?: EncodeOptions): Promise<Outcome<Payload>[]>

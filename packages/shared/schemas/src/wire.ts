@@ -17,7 +17,7 @@ export type SchemaTag = { readonly id: number } | { readonly guid: string }
 
 /**
  * Returns the schema that a key or value refers to. `header` is the value of the matching header in `schemaHeaders`.
- * The header takes precedence over a prefix. Unrelated data can look like a prefix by chance.
+ * The header takes precedence over a schema prefix in the data. Unrelated data can look like such a prefix by chance.
  */
 export function readSchemaTag(data: Uint8Array, header?: Uint8Array | null): SchemaTag | undefined {
   const bytes = header ?? data

@@ -21,7 +21,7 @@ describe('compatibility levels', () => {
       ['int', 'long'],
       ['NONE', 'BACKWARD', 'BACKWARD_TRANSITIVE', 'FORWARD', 'FULL']
     ]
-  ])('if the earlier versions are %j, the levels %j allow changing the type to long', (history, levels) => {
+  ])('if the earlier versions are %j, changing the type to long is allowed at the levels %j', (history, levels) => {
     expect(levelsThatAllow(history, avro('"long"'))).toEqual(levels)
   })
 

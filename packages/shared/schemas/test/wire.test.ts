@@ -28,9 +28,12 @@ describe('the wire format', () => {
     expect(readSchemaTag(hex(data))).toBeUndefined()
   })
 
-  test.each(['', '01', '04 02', '02 80', 'feffffff0f'])('the indexes "%s" are malformed', (indexes) => {
-    expect(readPayload('PROTOBUF', hex(`00 00000001 ${indexes}`))).toBeUndefined()
-  })
+  test.each(['', '01', '04 02', '02 80', 'feffffff0f'])(
+    'the message indexes "%s" are rejected as malformed',
+    (indexes) => {
+      expect(readPayload('PROTOBUF', hex(`00 00000001 ${indexes}`))).toBeUndefined()
+    }
+  )
 
   test("a schema's GUID depends on its text, its references and its metadata", () => {
     const parts = { text: '"int"', references: [{ name: 'n', subject: 's', version: 2 }] }

@@ -1,4 +1,7 @@
-/** A Java regular expression translated to RE2 syntax. Both behave identically unless the text has line breaks. */
+/**
+ * A Java regular expression that has been translated to RE2 syntax. The original and the translation behave identically
+ * unless the input contains line breaks.
+ */
 export interface TranslatedPattern {
   readonly source: string
   readonly groupNumbers: ReadonlyMap<string, number>

@@ -12,8 +12,9 @@ const ruleText = /\s*(?:(DEFAULT)|RULE:((?:\\.|[^\\/])*)\/((?:\\.|[^\\/])*)\/([L
 const lineBreak = /[\n\r\u0085\u2028\u2029]/
 
 /**
- * Compiles `ssl.principal.mapping.rules` (KIP-371). The mapping uses the first rule that matches the whole subject.
- * Throws an Error that names the rule if a rule might produce a different principal than it does in Kafka.
+ * Compiles `ssl.principal.mapping.rules` (KIP-371). The mapping uses the first rule that matches the whole subject. If
+ * a rule might produce a different principal in Gregor than in Kafka, this function throws an Error that identifies the
+ * rule.
  */
 export function compileMappingRules(text: string): NameMapping {
   const rules: NameMapping[] = []
@@ -77,8 +78,9 @@ function compilePattern(pattern: string): CompiledPattern {
 type ReplacementPart = string | number
 
 /**
- * Parses the replacement syntax of Java's Matcher.replaceAll: `$1`, `${name}` and backslash escapes. A reference to a
- * missing group is an error, because with such a rule Kafka would reject all clients or give them all the same name.
+ * Parses the replacement syntax of Java's Matcher.replaceAll: `$1`, `${name}` and backslash escapes. It is an error to
+ * refer to a group that does not exist. If a rule did that in Kafka, the broker would either reject all clients or give
+ * them all the same name.
  */
 function parseReplacement(replacement: string, { pattern, regex, groupNumbers }: CompiledPattern): ReplacementPart[] {
   const groupCount = regex.groupCount()

@@ -1,4 +1,7 @@
-/** Thrown if a store is unusable. The message explains the fix and is worded to follow the store's name. */
+/**
+ * Thrown if a store is unusable. The message explains how to fix the problem. It is worded so that it can be appended
+ * to the store's name.
+ */
 export class StoreError extends Error {
   override readonly name = 'StoreError'
 }

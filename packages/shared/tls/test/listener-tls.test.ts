@@ -105,7 +105,7 @@ describe('listener certificates', () => {
     expect(world.logged.at(-1)).toContain('permission denied')
   })
 
-  test('a listener can switch to other stores at runtime unless they are unusable', async () => {
+  test('a listener can switch to different stores at runtime, as long as the new stores are usable', async () => {
     const world = new World()
     for (const name of ['first', 'second']) world.write(`/${name}.pem`, read(authority.issue(`/CN=${name}`)))
     const tls = await world.open({ 'ssl.keystore.location': '/first.pem' })
@@ -131,7 +131,7 @@ describe('listener certificates', () => {
     expect(world.reads).toBe(2)
   })
 
-  test('an expired certificate is not accepted as a replacement, but a certificate that expires in use is kept and reported in the metric', async () => {
+  test('an expired certificate is rejected as a replacement, but a certificate that expires while in use is kept, and the metric shows that it has expired', async () => {
     const world = new World()
     world.write('/own.pem', read(authority.issue('/CN=long', { days: 300 })))
     const tls = await world.open({ 'ssl.keystore.location': '/own.pem' })

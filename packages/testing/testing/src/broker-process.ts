@@ -25,7 +25,7 @@ export interface BrokerProcessOptions {
   readonly disk: SimDisk
   /** Whether the log directories are on the host's disk instead of in memory. */
   readonly onHostDisk: boolean
-  /** Reserves the port for the broker's first process. */
+  /** The port that is reserved for the broker's first process. */
   readonly port: ReservedPort | undefined
   readonly environment: BrokerEnvironment
 }

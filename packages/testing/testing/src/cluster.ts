@@ -127,7 +127,9 @@ export class TestCluster implements AsyncDisposable {
     await keepAlive(this.#deleteGroups(call))
   }
 
-  /** A client that is still running may auto-create the topic with default settings before this method creates it. */
+  /**
+   * A client that is still running might auto-create the topic with default settings before this method can create it.
+   */
   async #recreate(call: string, name: string, options: TopicOptions): Promise<void> {
     const endMs = this.#time.nowMs + ADMIN_MS_MAX
     for (;;) {
@@ -143,7 +145,7 @@ export class TestCluster implements AsyncDisposable {
     }
   }
 
-  /** Makes the brokers return an error for the next requests that use this API. The failed requests have no effect. */
+  /** Makes the brokers return an error for upcoming requests to this API. The failed requests have no effect. */
   failNext(api: ApiName, fault: FaultScope & { readonly error: ErrorName }): Fault {
     return this.#faults.fail(api, fault)
   }

@@ -27,7 +27,8 @@ export async function deleteGroupsAt(broker: BrokerProcess): Promise<number[]> {
 }
 
 /**
- * A consumer that stops while its coordinator is moving stays in the group. It blocks new members until it times out.
+ * If a consumer stops while its coordinator is moving to another broker, the consumer stays in the group. It then
+ * blocks new members until its session times out.
  */
 async function removeMembers(broker: BrokerProcess, groupId: string): Promise<void> {
   const described = await broker.ask(DescribeGroupsApi, { groups: [groupId] })

@@ -3,7 +3,8 @@ import type { Send } from '../history.ts'
 import { describeSend, type PartitionIndex } from '../partition-index.ts'
 
 /**
- * Checks that the batches appear in the log in the order in which they were sent, if the producers can know that order.
+ * Checks that the batches appear in the log in the order in which they were sent. The check applies only where the
+ * producers can know that order.
  */
 export function checkOrder(index: PartitionIndex): Anomaly[] {
   return [...checkProducers(index), ...checkRealTime(index)]

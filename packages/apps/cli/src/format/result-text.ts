@@ -4,7 +4,7 @@ import { type Cell, table } from './table.ts'
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
-/** Renders a list of objects as a table, and every other field as `name: value`. */
+/** Renders a field that contains a list of objects as a table. Renders all other fields as `name: value`. */
 export const resultText = (result: unknown): string => linesOf(result, '').join('\n') || 'done'
 
 function linesOf(value: unknown, path: string): string[] {

@@ -13,7 +13,10 @@ import { lastTasks } from './run.ts'
 
 /** The time between SIGTERM and SIGKILL. */
 const GRACE_MS = 5000
-/** Each job runs in its own process group, so that it does not get Ctrl-C and can be stopped with its children. */
+/**
+ * Each job runs in its own process group. That way, Ctrl-C does not reach the job, and the job can be stopped together
+ * with its child processes.
+ */
 const hasGroups = process.platform !== 'win32'
 
 /** Rejects if the command cannot be started. If `keepsOutputFree` is set, all output of the command goes to stderr. */
@@ -52,7 +55,7 @@ function warnOfOrphans({ message }: Error): void {
 
 async function follow(child: ChildProcess, { value, timeLimitMs }: JobInput): Promise<Ending> {
   await once(child, 'spawn')
-  // A command does not have to read its input.
+  // The command is allowed to exit without reading its input.
   child.stdin!.on('error', () => {}).end(value)
   const kill = (): void => signalAll(child, 'SIGKILL')
   let isLate = false
@@ -83,7 +86,10 @@ function signalAll(child: ChildProcess, signal: NodeJS.Signals): void {
   }
 }
 
-/** This runs before any job is acquired, because every failure to start the program wastes a delivery attempt. */
+/**
+ * This check runs before any job is acquired, because a delivery attempt is wasted every time the program fails to
+ * start.
+ */
 async function checkProgram(name: string): Promise<void> {
   const paths = name.includes('/') ? [name] : (process.env['PATH'] ?? '').split(delimiter).map((at) => join(at, name))
   for (const path of paths) if (await isExecutable(path)) return checkInterpreter(path)

@@ -37,7 +37,10 @@ export class ProgressMeter {
   }
 }
 
-/** True if stderr is a terminal that is not in use for typing records or by another program in the pipeline. */
+/**
+ * True if stderr is a terminal that is free to show the meter. The terminal is not free if the user is typing records
+ * into it, or if another program in the pipeline is using it.
+ */
 export function meterFits(): boolean {
   if (!process.stderr.isTTY) return false
   return process.stdout.isTTY ? !process.stdin.isTTY : isFile(1)

@@ -110,10 +110,13 @@ async function print(output: string | Uint8Array, stopping?: AbortSignal): Promi
   }
 }
 
-/** A second signal within this time is ignored, because npm and `timeout` forward the terminal's signals. */
+/**
+ * A second signal is ignored if it arrives within this interval, because npm and `timeout` forward the signals that
+ * they receive from the terminal.
+ */
 const REPEATED_SIGNAL_MS = 1000
 
-/** These cleanup tasks run before a second signal kills the process. */
+/** If a second signal arrives, these cleanup tasks run before the signal kills the process. */
 export const lastTasks = new Set<() => void>()
 
 /** Aborts on the first SIGINT or SIGTERM, or when stdout is closed. The next signal kills the process immediately. */

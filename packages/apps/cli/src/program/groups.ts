@@ -11,7 +11,11 @@ export function addGroups(program: Command): void {
   clusterCommand(groups, 'list', 'list the groups of all coordinators, with their lag').action(
     clusterAction(async () => (await import('../commands/groups/list.ts')).list)
   )
-  clusterCommand(groups, 'describe', 'show the members, their partitions, and the lag in both records and time')
+  clusterCommand(
+    groups,
+    'describe',
+    'show the members, their partitions, and the lag (both as a record count and as a time)'
+  )
     .argument('<group...>')
     .option('--history', "show which members joined and left recently, and why (needs the coordinator's admin port)")
     .action((ids: readonly string[], options: ClusterOptions & { readonly history?: boolean }) =>

@@ -38,7 +38,7 @@ function addSetup(queue: Command): void {
   clusterCommand(queue, 'setup', 'create a queue with retries and dead letters, or change the settings of a queue')
     .addArgument(topics())
     .addOption(group())
-    .option('-p, --partitions <count>', 'number of partitions of a new topic', partitionCount)
+    .option('-p, --partitions <count>', 'the number of partitions for a new topic', partitionCount)
     .option('-r, --replication-factor <count>', 'number of replicas of a new topic', replicaCount)
     .option('--tries <count>', 'maximum number of delivery attempts for a job', wholeNumber({ min: 1 }))
     .option('--lock <time>', 'how long a job stays locked if its worker stops responding, as in 30s', shortSpan)
@@ -72,7 +72,7 @@ function addSend(queue: Command): void {
     .addOption(new Option('--key <key>', 'the key of every job').conflicts('keySeparator'))
   withRecordOptions(command)
     .addOption(compressionOption())
-    .option('--delay <time>', 'deliver after this delay, as in 90s or 2h', timeSpan({ minMs: 0 }))
+    .option('--delay <time>', 'deliver after this delay, such as 90s or 2h', timeSpan({ minMs: 0 }))
     .addOption(
       new Option('--deliver-at <time>', 'deliver at this time (ISO 8601; UTC if no zone is given)').conflicts('delay')
     )

@@ -38,7 +38,7 @@ test('checks that the program can be started before it runs any job', async () =
   await expect(open(`${script}.dos`)).rejects.toThrow(String.raw`names "/bin/sh\r"`)
 })
 
-test('reports a start failure instead of a failed job if the program has been deleted', async () => {
+test('if the program has been deleted, reports that it could not be started rather than that the job failed', async () => {
   const script = join(directory, 'vanishing')
   writeFileSync(script, '#!/bin/sh\n', { mode: 0o755 })
   const program = await open(script)

@@ -52,8 +52,8 @@ export class EntryReplay {
   /** The offsets that belong to open transactions, keyed by entry id and producer id. */
   readonly #pending = new Map<string, Map<number, Entry>>()
   /**
-   * The latest record for each key, if it supersedes all earlier ones. Decoding is deferred, so most records never have
-   * to be decoded.
+   * The latest record for each key, provided that the record supersedes all earlier records with that key. Decoding is
+   * deferred, so most records never have to be decoded.
    */
   readonly #deferred = new Map<string, Omit<KeyedRecord, 'key'>>()
   /** Keys that were written in a transaction. Their records and markers must be applied in order. */

@@ -43,7 +43,10 @@ export interface Build {
   readonly check: () => Promise<void>
 }
 
-/** Builds the directories, or removes them on failure. They become valid once the last marker file is durable. */
+/**
+ * Builds the directories, and removes them again if the build fails. The directories become valid once the last marker
+ * file is durable.
+ */
 export async function buildDirectories(build: Build): Promise<void> {
   const targets = build.dirs.map(({ path }) => gregorDirectoryOf(path))
   const created = targets.filter((target) => !existsSync(target))

@@ -34,7 +34,8 @@ export async function openCheck(place: CheckContext): Promise<StartCheck | undef
   if (inventory === undefined) return undefined
   return (node) => {
     const check = new ServedCheck(inventory, node, saved)
-    // This check uses the first metadata image, so it runs before a client can delete a topic or an ACL.
+    // This check uses the first metadata image, so it runs before any client has had a chance to delete a topic or an
+    // ACL.
     const checkMetadata = (): void => {
       if (node.image.clusterId !== undefined) check.checkMetadata({ isOwnCopy: node.isOwnCopy() })
     }

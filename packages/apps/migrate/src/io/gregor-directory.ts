@@ -4,8 +4,8 @@ import { siblingDirectory, nestedDirectory } from '../marker.ts'
 
 /**
  * Returns the path of the Gregor directory for a Kafka directory. The path may not exist yet. If the Kafka directory is
- * the root of a volume, the result is not a sibling of it. A sibling would be on a different disk, or would be lost
- * along with the container.
+ * the root of a volume, the Gregor directory is placed inside it rather than next to it. A sibling directory would be
+ * on a different disk, or would be lost along with the container.
  */
 export function gregorDirectoryOf(kafkaDirectory: string): string {
   const [inside, beside] = [nestedDirectory(kafkaDirectory), siblingDirectory(kafkaDirectory)]

@@ -99,8 +99,9 @@ const marginMs = (fileBytes: number): number => 1_000 + fileBytes / 1_000
 
 /**
  * Distinguishes the original files of a killed Kafka node from a copy that was made while Kafka was running. The
- * originals contain every acknowledged record, whereas a copy is missing the records that arrived later. The contents
- * do not reveal the difference. However, a copied file is either a hard link or newer than its last record.
+ * originals contain every acknowledged record, whereas a copy is missing the records that arrived later. The two cannot
+ * be told apart by their contents. However, a copied file either is a hard link or was created after its last record
+ * was written.
  */
 async function isOriginal({ lastWrite }: KafkaMetadata): Promise<boolean> {
   if (lastWrite === undefined) return false
@@ -125,7 +126,10 @@ async function checkKilled(
   )
 }
 
-/** `cleanEpochs` holds the broker epoch from each log directory's clean shutdown, if there was one (KIP-966). */
+/**
+ * `cleanEpochs` holds the broker epoch that each log directory recorded at its clean shutdown, if the shutdown was
+ * clean (KIP-966).
+ */
 function lastRun({ nodeId }: KafkaNode, { image }: KafkaMetadata, cleanEpochs?: readonly number[]): Origin['run'] {
   const broker = image.brokers.get(nodeId)
   if (broker === undefined) refuse(`Broker ${nodeId} is not registered in Kafka's metadata. ${restartKafka}`)

@@ -1,5 +1,5 @@
-// Handles directories that were migrated from Kafka when a broker starts. Brokers use the package only through this
-// module.
+// Called at broker startup to handle directories that were migrated from Kafka. Brokers use this package only through
+// this module.
 import { existsSync } from 'node:fs'
 import { readFile, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
@@ -83,8 +83,9 @@ export async function openMigrated(
 }
 
 /**
- * Until its first start, a broker does not know which log directories it had under Kafka. If a directory were missing,
- * the broker would become the leader of the partitions in it, but with empty logs.
+ * Until a broker has started for the first time, it does not know which log directories it had under Kafka. If one of
+ * them were missing, the broker would become the leader of that directory's partitions even though its logs for those
+ * partitions were empty.
  */
 function checkAllPresent({ logDirs, metadataDir }: Directories, origin: Origin): void {
   const there = [...new Set([metadataDir, ...logDirs])].filter(isBuilt)
@@ -105,7 +106,7 @@ function checkKafkaHasNotRun(metadataDir: string, origin: Origin, logger: Logger
   )
 }
 
-/** Batches that Kafka appended after the migration would overlap with Gregor's next segment. */
+/** If Kafka appended any batches after the migration, they would overlap with Gregor's next segment. */
 async function dropWhatKafkaAdded(
   dir: string,
   { path: within, bytes, endOffset, inode }: BorrowedSegment
@@ -113,7 +114,8 @@ async function dropWhatKafkaAdded(
   const path = join(dir, within)
   const found = await stat(path, { bigint: true }).catch(() => undefined)
   if (found === undefined || found.size <= bytes) return
-  // If this is no longer Kafka's file, Gregor has merged the two segments into a new file with the same name.
+  // If the file at this path is no longer the one that Kafka wrote, then Gregor has merged the two segments into a new
+  // file with the same name.
   const isKafkas =
     (found.nlink > 1 && String(found.ino) === inode) ||
     (existsSync(join(dirname(path), offsetFileName(endOffset, LOG_SUFFIX))) &&

@@ -20,7 +20,7 @@ const STREAMS_TYPES = { first: 17, last: 23 }
 /** Kafka 4.0 used these record types to cache topic metadata. Later versions of Kafka ignore them too. */
 const OBSOLETE_TYPES = new Set([4, 9])
 
-/** A record blocks the migration if the coordinator would not be able to find it or read it. */
+/** A record blocks the migration if the coordinator would be unable to find or read that record. */
 export async function takeInventory(
   found: FoundNode,
   options: { readonly nodeId: number; readonly imported: MetadataImage; readonly findings: Findings }
@@ -40,8 +40,8 @@ export async function takeInventory(
       findings.obstacle(`${read.damage}. Restore the file, or let Kafka copy this replica from another broker`)
     }
     for (const record of read.skipped) skipped.push({ ...record, log })
-    // If partitions were added to an internal topic, Kafka looks up the keys that already existed in the wrong
-    // partition.
+    // If partitions were added to an internal topic, Kafka looks in the wrong partition for keys that were written
+    // before the change.
     const byPlace = groupBy(read.entries, ({ owner }) => kafkaPartitionOf(owner, partitions.length) === partition)
     for (const { owner } of byPlace.get(false) ?? []) stranded.push(owner)
     const { endOffset } = read
@@ -74,7 +74,7 @@ interface ReadLog {
   readonly damage: string | undefined
 }
 
-/** Reads all of a coordinator log. For other logs, it reads only the unflushed part, and only if Kafka was killed. */
+/** Reads a coordinator log in full. For any other log, reads only the unflushed part, and only if Kafka was killed. */
 async function readLog(directory: string, log: FoundLog, state: KafkaState): Promise<ReadLog> {
   const { topic, recoveryPoint, logStartOffset = 0 } = log
   const replay = coordinatorTopics.includes(topic) ? new EntryReplay(topic, decoderOf(topic)) : undefined
@@ -139,7 +139,10 @@ function reportSkipped(records: readonly (SkippedRecord & { readonly log: FoundL
   }
 }
 
-/** Finds metadata problems before the downtime begins. Otherwise, they would fail the post-migration check. */
+/**
+ * Finds metadata problems before the downtime begins. Otherwise, those problems would cause the post-migration check to
+ * fail.
+ */
 function checkImported(inventory: Inventory, imported: MetadataImage, findings: Findings): void {
   const misplaced = inventory.logs.flatMap((log) =>
     [...new Set(log.entries.map(({ owner }) => owner))]

@@ -50,7 +50,7 @@ function setProducerIds(image: KafkaImage, reader: Reader): void {
   image.nextProducerId = reader.int64()
 }
 
-/** Applies the batches of a snapshot, followed by those of the log. An unfinished transaction has no effect. */
+/** Applies the batches from a snapshot, and then the batches from the log. An unfinished transaction has no effect. */
 export class MetadataReplay {
   readonly image = new KafkaImage()
   hasSeenFooter = false

@@ -80,8 +80,8 @@ function isAheadOf({ topics }: KafkaImage, { topicId, partition, leaderEpoch, fi
 }
 
 /**
- * When Kafka swaps in a new segment, it starts by deleting the old segment with the same name. If that segment still
- * exists, so do all the other old segments.
+ * When Kafka swaps in a new segment, it starts by deleting the old segment that has the same name. So if that old
+ * segment still exists, all the other old segments do too.
  */
 function isHalfSwapped({ files }: FoundLog): boolean {
   return [...files.keys()].some((name) => name.endsWith(SWAP_SUFFIX) && !files.has(name.slice(0, -SWAP_SUFFIX.length)))

@@ -1,4 +1,6 @@
-/** Only a dry run reads files while Kafka is running. */
+/**
+ * The state can be 'running' only in a dry run, because a real migration never reads the files while Kafka is running.
+ */
 export type KafkaState = 'stopped' | 'killed' | 'running'
 
 export interface FoundLog {
@@ -8,13 +10,13 @@ export interface FoundLog {
   readonly partition: number
   /** Undefined if Kafka has not written the id yet. Kafka writes the id before the first record. */
   readonly topicId: string | undefined
-  /** File sizes by file name, sorted by name. */
+  /** Maps each file name to the file's size. The entries are sorted by name. */
   readonly files: ReadonlyMap<string, number>
   /** The last leader epoch in the log, or -1 if there is none. */
   readonly leaderEpoch: number
   /**
-   * The log end offset or, if Kafka is running, the high watermark. Undefined if Kafka was killed, because the last
-   * segment may be incomplete.
+   * The log end offset or, if Kafka is running, the high watermark. If Kafka was killed, the last segment may be
+   * incomplete, so the value is undefined.
    */
   readonly endOffset: number | undefined
   /** The oldest message format in any segment of the log. */
@@ -30,6 +32,9 @@ export interface FoundLog {
 export interface FoundDir {
   readonly path: string
   readonly logs: readonly FoundLog[]
-  /** Directories that Kafka was about to delete, stray directories, and the target directories of replica moves. */
+  /**
+   * Lists stray directories, the target directories of replica moves, and any directories that Kafka was about to
+   * delete.
+   */
   readonly leftovers: readonly string[]
 }

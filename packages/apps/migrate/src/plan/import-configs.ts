@@ -104,8 +104,8 @@ function classifyConfig({ type, name: owner }: KafkaConfigs, name: string, text:
 }
 
 /**
- * Only a broker itself knows which of its log directories are volume roots, so each directory of another broker is
- * mapped to both possible paths.
+ * A broker knows which of its own log directories are volume roots, but it does not know this for other brokers. Each
+ * directory that belongs to another broker is therefore mapped to both possible paths.
  */
 function movedDirs(list: string, broker: string, { nodeId, targets }: ImportingNode): string {
   const moved = (dir: string): string | string[] =>

@@ -91,7 +91,7 @@ function noteUnavailable(image: KafkaImage, findings: Findings): void {
   for (const { id, fenced, isShuttingDown } of image.brokers.values()) {
     if (!fenced || isShuttingDown) continue
     findings.note(
-      `Broker ${id} was down before Kafka stopped. Partitions for which it was the last leader stay offline until that broker is also migrated`
+      `Broker ${id} was down before Kafka stopped. If it was the last leader of a partition, that partition stays offline until this broker is also migrated`
     )
   }
   const offline = partitionsWhere(image, (state) => completeReplicas(state).length + state.lastKnownElr.length === 0)

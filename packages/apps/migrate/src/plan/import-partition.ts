@@ -17,7 +17,7 @@ export function importPartition(
   state: KafkaPartition
 ): MetadataRecord[] {
   const complete = completeReplicas(state)
-  // In a snapshot, the last leader appears only in the last known ELR.
+  // In a snapshot, the last known ELR is the only place where the last leader is recorded.
   const last = [state.lastLeader, ...state.lastKnownElr].find((broker) => complete.includes(broker))
   const except = (brokers: readonly number[]): BrokerId[] =>
     state.replicas.filter((broker) => !brokers.includes(broker)).map(BrokerId)

@@ -37,7 +37,10 @@ export class Host {
     }
   }
 
-  /** Writes Kafka's files. Brokers 1 to 3 are registered before the records in `metadata`. */
+  /**
+   * Writes Kafka's files. The metadata log starts with the registrations of brokers 1 to 3, followed by the records in
+   * `metadata`.
+   */
   kafka(metadata: readonly Buffer[], spec: DirectorySpec = {}): Promise<void> {
     return writeKafkaDirectory(this.path('data'), { metadata: [broker(1), broker(2), broker(3), ...metadata], ...spec })
   }

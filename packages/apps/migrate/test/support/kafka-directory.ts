@@ -78,7 +78,7 @@ async function writeMetadata(
     const batches = [...(voters ? [control(0, 6, voters)] : []), ...records, control(0, 4, Buffer.alloc(3))]
     await writeFile(join(directory, offsetFileName(start, '-0000000001.checkpoint')), batches)
   }
-  // If Kafka was killed, its last record was written after the file was created.
+  // If Kafka was killed, the timestamp of its last record is later than the creation time of the segment file.
   const timestamp = Date.now() + (ended === 'killed' ? 600_000 : 0)
   const batches = metadata!.map((value, index) =>
     batchOf(start + index, value, { leaderEpoch: quorumEpoch, timestamp })

@@ -13,7 +13,8 @@ export function decodeConfigFile(bytes: Buffer): string {
 
 function encodingOf(bytes: Buffer): 'utf16le' | 'utf8' | 'latin1' {
   const [first, second] = bytes
-  // If there is no byte-order mark, detect UTF-16 from the zero byte that it uses in every ASCII character.
+  // If there is no byte-order mark, detect UTF-16 by looking for a zero byte. In UTF-16, every ASCII character contains
+  // one.
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf16le'
   if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) {
     // Node can decode only little-endian UTF-16.

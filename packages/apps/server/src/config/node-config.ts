@@ -52,7 +52,10 @@ export interface NodeConfig {
   readonly logDirs: readonly string[]
   readonly metadataDir: string
   readonly rack: string | undefined
-  /** Undefined if the admin server is disabled. `asked` means that the config sets the port, so it must be free. */
+  /**
+   * Undefined if the admin server is disabled. `asked` is true if the config sets the port explicitly. In that case,
+   * the port must be free.
+   */
   readonly admin: { readonly host: string; readonly port: number; readonly asked: boolean } | undefined
   readonly values: BrokerConfigValues
   readonly broker: BrokerConfig
@@ -245,7 +248,10 @@ function strayListenerWarnings({ explicit }: BrokerConfig, names: readonly strin
   })
 }
 
-/** Returns the voters of a new quorum, or the bootstrap nodes of an existing one. Only controllers pass `rpc`. */
+/**
+ * Returns the voters of a new quorum, or the bootstrap nodes of an existing one. `rpc` is set only if this node is a
+ * controller.
+ */
 function readQuorum(
   values: BrokerConfigValues,
   nodeId: number,
@@ -348,7 +354,7 @@ function loopbackWarnings(advertised: readonly Endpoint[], quorum: readonly Host
   const allLoopback = (addresses: readonly HostPort[]): boolean => addresses.every(({ host }) => isLoopback(host))
   if (advertised.length === 0 || allLoopback(quorum) || !allLoopback(advertised)) return []
   return [
-    `clients on other hosts are directed to connect to ${advertised[0]!.host}, which resolves to their own host: ` +
+    `clients on other hosts are directed to connect to ${advertised[0]!.host}, which each client resolves to its own host: ` +
       'set advertised.listeners to an address at which they can reach this broker'
   ]
 }

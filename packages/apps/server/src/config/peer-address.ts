@@ -7,7 +7,7 @@ const PORT_MAX = 65_535
 
 export interface DefaultPeerListener {
   readonly listener: ListenerAddress
-  /** The client listener that supplies the host name of the inter-node listener. */
+  /** The client listener from which the inter-node listener takes its host name. */
   readonly beside: string
   readonly warning: string
 }

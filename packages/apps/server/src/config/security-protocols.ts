@@ -18,7 +18,8 @@ export function readSecurityProtocols(options: {
   const allPlaintext = names.every((name) => (given.get(name) ?? 'PLAINTEXT') === 'PLAINTEXT')
   const found = new Map<string, SecurityProtocol>()
   for (const name of names) {
-    // Kafka rejects a protocol map that lacks these entries, but Gregor has always accepted one for plaintext clusters.
+    // Kafka rejects a protocol map that lacks these entries, but Gregor has always allowed plaintext clusters to omit
+    // them.
     const mayBeMissing = allPlaintext && (name === peers || name === 'PLAINTEXT')
     const text = given.get(name) ?? (mayBeMissing ? 'PLAINTEXT' : undefined)
     const protocol = securityProtocols.find((known) => known === text)
@@ -28,7 +29,7 @@ export function readSecurityProtocols(options: {
     else if (name === peers && protocol.startsWith('SASL_')) {
       reject(
         mapKey,
-        `has ${name}:${protocol}, but nodes authenticate with certificates: use ${name}:SSL, or ${name}:PLAINTEXT with its port in a private network`
+        `has ${name}:${protocol}, but nodes authenticate with certificates: use ${name}:SSL, or use ${name}:PLAINTEXT and keep that port on a private network`
       )
     } else found.set(name, protocol)
   }

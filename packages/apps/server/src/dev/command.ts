@@ -110,7 +110,7 @@ function banner(layout: LocalClusterLayout, tookMs: number): string[] {
     `  Health                     ${admin}/healthz and /readyz`,
     `  Data                       ${shorten(layout.folder)}`,
     '',
-    '  Try next, in another terminal:',
+    '  Next, try this in another terminal:',
     // In a clone of the repository, the commands are not on the PATH.
     ...(process.env['npm_lifecycle_event'] === undefined ? [] : [`    export PATH=${binDirectory()}:$PATH`]),
     ...(addresses[0] === defaultBootstrap ? [] : [`    export GREGOR_BOOTSTRAP=${addresses[0]}`]),
@@ -122,7 +122,7 @@ function banner(layout: LocalClusterLayout, tookMs: number): string[] {
       ? []
       : [
           `    kill -9 $(cat ${join(shorten(layout.folder), 'broker-2', 'pid')})   # it restarts after ${RESTART_DELAY_MS / 1000} s`,
-          '    gregor doctor                                  # shows what is wrong while it is down, and what to do'
+          '    gregor doctor                                  # while that broker is down, shows what is wrong and what to do'
         ]),
     '',
     '  Ctrl-C stops all brokers cleanly.',

@@ -21,7 +21,7 @@ export async function hostResponse(brokers: readonly BrokerResponse[], url: stri
       text: `Broker ${node} is not on this host. This host runs ${brokers.map(({ id }) => id).join(', ')}.\n`
     }
   }
-  // The host is healthy even while this process restarts one of its brokers.
+  // The host counts as healthy even while this process is restarting one of the host's brokers.
   if (path === '/healthz') return { status: 200, text: 'ok\n' }
   const responses = await Promise.all(brokers.map(async (broker) => ({ id: broker.id, ...(await broker.ask(url)) })))
   switch (path) {

@@ -23,7 +23,7 @@ export function portsAbove(first: NodeConfig, index: number): number {
   return index * portStep([bound, ...byHost])
 }
 
-/** `first` is the file's config, parsed as if the host ran a single process. */
+/** `first` is the config from the file, parsed as if the host were running a single process. */
 export function settingsOfProcess(first: NodeConfig, index: number): ProcessSettings {
   const { values, admin, advertised } = first
   const ofAll: [string, string | undefined][] = [

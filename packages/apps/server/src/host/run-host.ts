@@ -87,7 +87,10 @@ function warn({ warnings }: HostConfig, logger: Logger): void {
   for (const warning of warnings) logger.warn({}, warning)
 }
 
-/** Metrics and health are aggregated over all brokers. Other connections go to the first available broker. */
+/**
+ * Responses to metrics and health requests are aggregated over all brokers. Connections that carry any other request
+ * are handed over to the first available broker.
+ */
 function adminServerOf({ processes }: HostConfig, supervisor: Supervisor, log: LogLimiter): AdminHttp {
   return new AdminHttp({
     answer: (url) => hostResponse(supervisor.brokers, url),

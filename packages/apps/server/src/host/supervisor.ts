@@ -54,7 +54,8 @@ export class Supervisor {
       this.#ports.logger.info({ broker: broker.id }, `broker ${broker.id} is stopping permanently`)
       await broker.close()
     }
-    // The first broker is restarted last, because it may lead the quorum and each restart would cause an election.
+    // The first broker is restarted last, because it may be the quorum leader, and every restart of the leader would
+    // cause an election.
     for (const config of [...processes.slice(1), ...processes.slice(0, 1)]) {
       if (this.#stopping) return false
       const id = config.config.nodeId

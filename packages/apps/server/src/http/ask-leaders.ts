@@ -9,7 +9,10 @@ interface Scope {
   readonly partition?: number | undefined
 }
 
-/** Reads a numeric query parameter that is valid only together with the parameter `needs`. */
+/**
+ * Reads a numeric query parameter. The parameter is valid only if the query also contains the parameter whose name is
+ * given in `needs`.
+ */
 export function numberIn({ query }: Pick<HttpRequest, 'query'>, name: string, needs: string): number | undefined {
   const text = query.get(name)
   if (text === null) return undefined
@@ -69,7 +72,7 @@ export function reportRoutes<Query, Part>({
   ]
 }
 
-/** Queries the brokers on behalf of the caller. `missing` explains each failed query. */
+/** Queries the brokers on behalf of the caller. For each query that fails, the reason is returned in `missing`. */
 // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- the caller names the type of the JSON response
 async function queryBrokers<Reply>(
   { caller, signal }: HttpRequest,

@@ -17,7 +17,7 @@ export interface AdminHttpOptions {
    * health checks are not passed on. Returns false if no process is available.
    */
   readonly handOver?: (socket: Socket, first: Buffer) => boolean
-  /** Ports that are intended for clients rather than only for metrics. */
+  /** The ports that are meant to serve clients, not just metrics. */
   readonly clientPorts: readonly number[]
   readonly connectionsMax: number
   /** The addresses to suggest if a Kafka client connects to this port by mistake, such as PLAINTEXT://broker:9092. */
@@ -33,7 +33,10 @@ interface Connection {
 
 /** The timeout for receiving the first byte of a connection, and for receiving the headers of a request. */
 const ARRIVAL_MS = 10_000
-/** This exceeds the idle timeout of load balancers, so that they never reuse a connection that is being closed. */
+/**
+ * This is longer than the idle timeout of load balancers, so a load balancer never reuses a connection that the server
+ * is closing.
+ */
 const KEEP_ALIVE_MS = 65_000
 /** Number of connections reserved for metrics and health checks. */
 const RESERVED_FOR_METRICS = 10
@@ -61,8 +64,8 @@ export class AdminHttp {
   }
 
   async listen(address: HostPort): Promise<number> {
-    // A minimal buffer makes the socket stop after one read. Any further bytes would be lost when the connection is
-    // passed to another process.
+    // A minimal buffer makes the socket stop reading after the first read. If it read more bytes, they would be lost
+    // when the connection is passed to another process.
     const buffer = this.#options.handOver === undefined ? {} : { highWaterMark: 1 }
     const listener = createTcpServer({ ...buffer, noDelay: true, keepAlive: true }, (socket) => this.accept(socket))
     await new Promise<void>((resolve, reject) => {

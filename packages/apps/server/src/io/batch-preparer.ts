@@ -16,14 +16,17 @@ interface Job extends Omit<PreparationTask, 'batch'> {
   readonly reject: (error: Error) => void
 }
 
-/** The limit on bytes in flight. It is high enough to keep the worker busy. A larger batch is sent on its own. */
+/**
+ * The maximum number of bytes in flight, set high enough to keep the worker busy. A batch that exceeds this limit is
+ * sent on its own.
+ */
 const WINDOW_BYTES = 4 * 1024 * 1024
 /** An idle worker exits after this time to free its memory. Starting a new one takes about 100 ms. */
 const IDLE_MS = 300_000
 
 /**
  * Runs `prepareBatch` in a worker thread. If the worker dies, its batches are rejected, and the next batch starts a new
- * worker. Batches wait if there are not enough file descriptors or memory to start a worker.
+ * worker. If a worker cannot be started for lack of file descriptors or memory, batches wait.
  */
 export class BatchPreparer {
   readonly #thread: WorkerThread<PreparationTask, PreparedBatch>

@@ -94,7 +94,10 @@ function memoryLimit(): number {
   return constrained > 0 ? Math.min(constrained, totalmem()) : totalmem()
 }
 
-/** Reads an in-memory kernel file synchronously. The gauges stay at 0 if the file does not exist. */
+/**
+ * The values come from an in-memory kernel file, which is read synchronously. The gauges stay at 0 if the file does not
+ * exist.
+ */
 function trackDiskBytes(metrics: Metrics): void {
   const read = metrics.gauge(processMetrics.diskReadBytes)
   const written = metrics.gauge(processMetrics.diskWriteBytes)

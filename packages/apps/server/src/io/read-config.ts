@@ -37,7 +37,7 @@ export function readConfigOr(file: string, explain: (problem: string) => void): 
   })
 }
 
-/** Reads the config file of an Apache Kafka node, keeping Kafka's own directories. */
+/** Reads the config file of an Apache Kafka node. The returned config still points to Kafka's own directories. */
 export function readKafkaConfig(file: string, explain: (problem: string) => void): NodeConfig | undefined {
   return readOr(file, explain, (text) => {
     const keys = new Set(parseProperties(text).map(({ key }) => key))

@@ -1,4 +1,4 @@
-/** The protocol of a client that connected to the wrong port. It is used in the log message. */
+/** The protocol that a client spoke when it connected to the wrong port. The log message names this protocol. */
 export type ClientProtocol = 'kafka' | 'tls' | 'http2' | 'other'
 
 /** The shortest Kafka request: size, API key, version, correlation id. */

@@ -34,7 +34,10 @@ export class Recorder {
   #timer: Timer
   #before: { readonly atMs: number; readonly totals: Record<RateName, number> }
   #watchedUntilMs = 0
-  /** Undefined while a disk query is in progress, so that a hung disk is not queried again. Sampling continues. */
+  /**
+   * Undefined while a disk query is in progress, so that a hung disk is not queried again. Sampling continues while the
+   * query is pending.
+   */
   #freeBytes: Record<string, number> | undefined = {}
 
   constructor(node: RunningNode, metrics: PrometheusMetrics) {

@@ -5,9 +5,9 @@ import type { Logger } from '@gregor/base'
 const POLL_INTERVAL_SECONDS = 0.2
 
 /**
- * Uses only bash builtins, so the watchdog never forks and needs about 3 MB. Its input closes when the broker exits.
- * `read` blocks, and returns a code above 128 on timeout. The process state is T if stopped, t if traced, and D if
- * waiting for disk I/O.
+ * The script uses only bash builtins, so the watchdog never forks and needs only about 3 MB of memory. The watchdog's
+ * input is closed when the broker exits. `read` blocks, and returns a code above 128 on timeout. The process state is T
+ * if the process is stopped, t if it is being traced, and D if it is waiting for disk I/O.
  */
 const script = `
 broker=$1 polls=$2 node=$3 message=$4 stopped=0

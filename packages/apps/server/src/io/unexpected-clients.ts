@@ -15,7 +15,10 @@ export interface UnexpectedClientsOptions {
 const portText = (port: number): string =>
   `port ${port}, which carries gRPC traffic between the nodes of the cluster (controller.listener.names)`
 
-/** Warns when a client connects to the inter-node port by mistake, giving the client type and the correct address. */
+/**
+ * Logs a warning when a client connects to the inter-node port by mistake. The warning includes the type of client and
+ * the correct address.
+ */
 export function warnOfUnexpectedClients({
   port,
   listener,
@@ -40,7 +43,7 @@ export function warnOfUnexpectedClients({
 /** A rejected node retries several times a second until its config is fixed. */
 const REJECTION_LOG_INTERVAL_MS = 60_000
 
-/** Logs connections that failed to authenticate as a node. */
+/** Logs a warning when a peer connects but fails to authenticate as a node. */
 export function warnOfRefusedClients(options: {
   readonly port: number
   readonly logger: Logger

@@ -56,7 +56,7 @@ export class WorkerThread<Task, Reply> {
     this.#idle = setTimeout(() => this.#end(), this.#idleMs).unref()
   }
 
-  /** Drops the worker immediately, so that any message that is sent while it is exiting goes to a new thread. */
+  /** Drops the worker immediately, so that any message sent while the worker is exiting goes to a new thread. */
   #end(): void {
     void this.#worker?.terminate()
     this.#worker = undefined

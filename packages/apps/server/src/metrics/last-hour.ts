@@ -9,7 +9,7 @@ export class LastHour {
   readonly #series = new Map<string, Float32Array>()
   #count = 0
 
-  /** If a series is missing from `values` or is NaN, this sample leaves a gap in it. */
+  /** If a series is missing from `values` or its value is NaN, the series has a gap at this sample. */
   add(timeMs: number, values: Readonly<Record<string, number>>): void {
     const slot = this.#count++ % SAMPLES_MAX
     this.#timesMs[slot] = Math.round(timeMs / SAMPLE_EVERY_MS) * SAMPLE_EVERY_MS

@@ -4,8 +4,8 @@ import type { MetadataDelta, MetadataImage, PartitionImage } from '@gregor/metad
 const isIntact = ({ leader, isr, replicas }: PartitionImage): boolean => leader >= 0 && isr.length >= replicas.length
 
 /**
- * Tracks when partitions lost replicas and when brokers were fenced, because the metadata does not include these times.
- * It is empty in a healthy cluster.
+ * Tracks the times at which partitions lost replicas and brokers were fenced, because the metadata does not include
+ * these times. In a healthy cluster, there is nothing to track.
  */
 export class Onsets {
   /** Each change replaces the partition object in the image, so entries for deleted topics are garbage-collected. */

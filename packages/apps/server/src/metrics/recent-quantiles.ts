@@ -16,8 +16,8 @@ const HALF_LIFE_MS = 60_000
 const NEGLIGIBLE = 0.001
 
 /**
- * Tracks quantiles of recent values without reading the clock for each value. Recording a value only increments a
- * counter. The weights decay when the quantiles are read.
+ * Tracks quantiles of recent values. Recording a value only increments a counter and does not read the clock. The
+ * weights decay when the quantiles are read.
  */
 export class RecentQuantiles {
   readonly #weights = new Float64Array(BUCKETS)

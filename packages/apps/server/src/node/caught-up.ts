@@ -8,15 +8,19 @@ type Controller = Pick<ControllerNode, 'image' | 'onDelta' | 'quorumStatus'>
 const keyOf = ({ topicId, partition }: PartitionImage): string => `${topicId}-${partition}`
 
 /**
- * Tracks whether a node has caught up since it was started or fenced. Once it has, it is safe to stop the next node.
- * Readiness probes use the result, and clients bootstrap only from ready nodes. For that reason, the check ignores
- * conditions that could make all nodes unready at once: replicas that fall behind later, replicas that are being added,
- * and leaderless partitions. A leaderless partition may be waiting for a node that has not started yet.
+ * Tracks whether a node has caught up since it was last started or fenced. Once the node has caught up, it is safe to
+ * stop the next node. Readiness probes use the result, and clients bootstrap only from ready nodes. For that reason,
+ * the check ignores anything that could make all nodes unready at the same time: replicas that fall behind after the
+ * node has caught up, replicas that are being added, and leaderless partitions. A leaderless partition may be waiting
+ * for a node that has not started yet.
  */
 export class CaughtUp {
   readonly #controller: Controller
   readonly #nodeId: BrokerId
-  /** The replicas that have not caught up since the broker's registration changed. Undefined means all replicas. */
+  /**
+   * The replicas that have not caught up since the broker's registration changed. Undefined means that none of the
+   * replicas has caught up.
+   */
   #pending: ReadonlySet<string> | undefined
 
   constructor(controller: Controller, nodeId: BrokerId) {

@@ -18,7 +18,10 @@ export interface DirectoryIdentity {
    * or if it was given a new id when the metadata log was recreated.
    */
   readonly storageId?: string | undefined
-  /** `gregor.metadata.sealed`: only versions that seal the metadata log have written to it since this key was set. */
+  /**
+   * `gregor.metadata.sealed`: ever since this key was set, the metadata log has been written only by versions that seal
+   * it.
+   */
   readonly sealed: boolean
 }
 
@@ -30,7 +33,7 @@ class DirectoryIdentityError extends Error {
 const fileName = 'meta.properties'
 /** A backup copy, used if the main file is damaged. */
 const copyName = `${fileName}.copy`
-/** The first line of both files is a checksum of the rest. */
+/** In each of the two files, the first line is a checksum of the remaining lines. */
 const checksumKey = 'gregor.checksum'
 
 /** Also creates identities for new log directories, and checks that all directories belong to this node. */
@@ -80,9 +83,9 @@ export async function readDirectoryIdentities(options: {
 }
 
 /**
- * Returns the id by which the controller identifies this node's storage. This is the id stored with the metadata log,
- * if there is one, and otherwise the first log directory's id. If the storage id changed, the controller would assume
- * that the broker had lost all its data.
+ * Returns the id that the controller uses to identify this node's storage. If an id is stored with the metadata log,
+ * that id is used. Otherwise, the id of the first log directory is used. If the storage id were to change, the
+ * controller would assume that the broker had lost all its data.
  */
 export function storageIdOf(
   identities: readonly DirectoryIdentity[],

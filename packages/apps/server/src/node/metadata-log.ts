@@ -18,8 +18,8 @@ export interface MetadataLog {
 
 /**
  * Opens the metadata log before anything in the directories is changed. If the log was lost, the node restores it from
- * the other voters. If the node is the only voter, it refuses to start instead, because it would otherwise create an
- * empty cluster.
+ * the other voters. If there are no other voters to restore it from, startup fails, because the node would otherwise
+ * create an empty cluster.
  */
 export async function openMetadataLog(
   { nodeId, metadataDir, voters, bootstrapServers }: NodeConfig,

@@ -13,7 +13,10 @@ interface MigrationCheck {
   readonly start: (node: RunningNode) => { stop(): Promise<void> } | undefined
 }
 
-/** Starts the post-migration check, which verifies that the cluster serves the same data as Kafka's files contain. */
+/**
+ * Starts the post-migration check, which verifies that the data served by the cluster matches the data in Kafka's
+ * files.
+ */
 export async function openMigrationCheck(
   { run, metadata }: MigratedNode,
   { config, logger }: { readonly config: NodeConfig; readonly logger: Logger }

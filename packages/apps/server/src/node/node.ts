@@ -187,7 +187,7 @@ class Node {
     if (controller.quorumStatus === undefined) {
       const why = metadataLog.isLost
         ? 'its metadata log was lost, and a majority of the voters must be up to readmit it'
-        : 'all voters must be up for the first start, and a majority of them must admit a node with an empty disk'
+        : 'all voters must be up when the cluster first starts; a node with an empty disk must be admitted by a majority of the voters'
       return { ready: false, detail: `not a member of the quorum yet: ${why}` }
     }
     if (controller.lifecycle.brokerEpoch < 0) {

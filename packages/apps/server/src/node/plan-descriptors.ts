@@ -26,7 +26,7 @@ const RESERVED = 100
 const RESERVED_PER_DIR = 16
 /** File descriptors that are reserved for connections to the bucket and for the files in its cache. */
 const RESERVED_FOR_TIER = 64
-/** The reserved file descriptors already include enough for the minimum number of HTTP connections. */
+/** The file descriptor reserve is already large enough to cover the minimum number of HTTP connections. */
 const httpConnections = { min: 50, max: 1000, share: 1 / 64 }
 
 export function httpConnectionsMax(limit: number): number {
@@ -48,7 +48,9 @@ export function planDescriptors(limit: number, uses: DescriptorUses): Descriptor
   return { limit, logFiles, connections: free - logFiles }
 }
 
-/** Returns a startup warning if the partitions need more descriptors, or undefined if there are enough. */
+/**
+ * Returns a startup warning if there are not enough file descriptors for the partitions. Otherwise returns undefined.
+ */
 export function descriptorWarning(
   { limit, logFiles, connections }: DescriptorPlan,
   uses: DescriptorUses & { readonly partitions: number }

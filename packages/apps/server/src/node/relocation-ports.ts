@@ -8,7 +8,10 @@ import type { BrokerRequests } from './broker-requests.ts'
 /** This must exceed the time that a coordinator may spend waiting for its writes during a request. */
 const DEADLINE_MS = 35_000
 
-/** Lets the coordinators of an internal topic move any state that is in the wrong partition after a migration. */
+/**
+ * After a migration, some of the state in an internal topic may be in the wrong partition. These ports let the topic's
+ * coordinators move that state to the correct partition.
+ */
 export function relocationPorts(options: {
   readonly topic: string
   readonly image: MetadataImage
@@ -27,8 +30,8 @@ export function relocationPorts(options: {
       const current = partitionAt(index)
       if (current === undefined) return
       const { topicId, partition, leaderEpoch, partitionEpoch } = current
-      // A controller from an earlier release ignores the requested epoch, so it treats this request as an unchanged
-      // ISR.
+      // A controller from an earlier release ignores the requested epoch, so it sees only a request that leaves the ISR
+      // unchanged.
       const isr = current.isr.map((brokerId) => ({ brokerId, brokerEpoch: BrokerEpoch(-1) }))
       const change = { topicId, partition, leaderEpoch, partitionEpoch, isr, leaderEpochMin: LeaderEpoch(wanted) }
       const [outcome] = await controller.alterPartition([change])

@@ -6,8 +6,8 @@ const GROWTH_BYTES = 8 * 1024 * 1024
 
 /**
  * Decides when traffic should trigger a young-generation collection. Node allocates a buffer for each socket read, and
- * that buffer becomes garbage immediately. Few other objects are allocated when batches are large, so V8 would let 64
- * MB accumulate and then mark the whole heap.
+ * that buffer becomes garbage immediately. When batches are large, few other objects are allocated. Without this class,
+ * V8 would let 64 MB of these buffers accumulate and then run a marking pass over the whole heap.
  */
 export class YoungPacer {
   readonly #bufferBytes: () => number
@@ -18,7 +18,7 @@ export class YoungPacer {
     this.#bufferBytes = bufferBytes
   }
 
-  /** Returns whether to collect the young generation after reading `readBytes` more bytes. */
+  /** Returns whether the young generation should be collected now that another `readBytes` bytes have been read. */
   isDue(readBytes: number): boolean {
     this.#readBytes += readBytes
     if (this.#readBytes < CHECK_INTERVAL_BYTES) return false

@@ -24,7 +24,7 @@ export function runRecoverQuorum(file: string, options: RecoverOptions): Promise
     const config = readConfigOr(file, abort)!.file
     if (!config.roles.controller) {
       abort(
-        `node ${config.nodeId} has no controller role. Run this command on a controller. Leave this node running, because its copy of the metadata is used if it is the newest`
+        `node ${config.nodeId} does not have the controller role. Run this command on a controller. Leave this node running, because recovery will use this node's copy of the metadata if that copy is the newest`
       )
     }
     const onCopy = options.dryRun === true

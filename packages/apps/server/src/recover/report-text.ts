@@ -34,7 +34,7 @@ function nodeText({ nodeId, voter, metadata, failure }: Plan['nodes'][number]): 
 function riskText({ waitsFor, outOfSyncOn }: Plan['partitionsAtRisk'][number]): string {
   const otherwise =
     outOfSyncOn.length === 0
-      ? 'no surviving broker has a replica, so the partitions stay offline until an unclean election, which loses the records'
+      ? 'no surviving broker has a replica, so the partitions stay offline until there is an unclean election, and their records are then lost'
       : `only an out-of-sync replica is left, on broker ${outOfSyncOn.join(', ')}`
   if (waitsFor.length === 0) return otherwise
   return `the partitions stay offline until broker ${waitsFor.join(' or ')} is back, or until an unclean election. Without that disk, ${otherwise}`

@@ -37,7 +37,7 @@ describe('the bundle', () => {
     expect(isBundleFresh(root)).toBe(true)
   })
 
-  test.each(['log', 'server'])('is not used if %s was compiled at the same time or later', (name) => {
+  test.each(['log', 'server'])('is not used if %s was compiled at the same time as the bundle or later', (name) => {
     merged(1002)
     compiled(name, 1003)
     expect(isBundleFresh(root)).toBe(false)

@@ -103,14 +103,14 @@ describe('lazy loading in the gregor command', () => {
     expect(run.own.toSorted()).toEqual(published(...files))
   })
 
-  test('every loaded file is pure ASCII, because any other character would double its memory usage', () => {
+  test("every loaded file is pure ASCII, because a single non-ASCII character would double the file's size in memory", () => {
     const merged = join(repository, 'dist')
     const files = readdirSync(merged).filter((name) => name.endsWith('.cjs'))
     expect(files.filter((name) => !isAscii(readFileSync(join(merged, name))))).toEqual([])
     expect(files).toContain('broker.cjs')
   })
 
-  test('a server loads only a few files, and loads no commands and no third-party code other than native modules', () => {
+  test('a server loads only a few files; it does not load any commands, or any third-party code other than native modules', () => {
     const run = gregor(['server', unusable])
     expect(run.code).toBe(1)
     expect(run.output).toContain('cannot start')

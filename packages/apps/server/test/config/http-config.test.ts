@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { nodeConfigFrom } from '../../src/config/node-config.ts'
 
-/** Returns the listeners that HTTP uses on a broker with the listeners A and B. */
+/** Configures a broker with two listeners, A and B, and returns the ones that are used for HTTP. */
 function chosen(protocols: string, settings: Readonly<Record<string, string>> = {}): string {
   const all = {
     'process.roles': 'broker,controller',
@@ -24,7 +24,7 @@ test.each([
   ['A:SSL,B:SASL_PLAINTEXT', {}, 'B'],
   ['A:SSL,B:SASL_SSL', { 'ssl.client.auth': 'required' }, 'A,B'],
   ['A:PLAINTEXT,B:SASL_SSL', { 'http.listener.names': 'a' }, 'A']
-])('with listeners %s and %j, HTTP uses the settings of %s', (protocols, settings, names) => {
+])('given the listeners %s and the config %j, HTTP uses the settings of %s', (protocols, settings, names) => {
   expect(chosen(protocols, settings)).toBe(names)
 })
 

@@ -47,7 +47,7 @@ describe('node config', () => {
     ['127.0.0.1', '10.0.0.7', true],
     ['broker-two', '10.0.0.7', false],
     ['localhost', '127.0.0.1', false]
-  ])('a broker that advertises %s and has a peer at %s logs a loopback warning: %s', (advertised, other, warns) => {
+  ])('a broker advertises %s and has a peer at %s (loopback warning expected: %s)', (advertised, other, warns) => {
     const text = combined.replace('broker-two.example', advertised).replace('1@127.0.0.1', `1@${other}`)
     const found = readNodeConfig('server.properties', text).warnings.filter((line) =>
       line.includes('advertised.listeners')
@@ -136,7 +136,7 @@ describe('node config', () => {
     )
   })
 
-  test('listener.security.protocol.map: nodes use TLS or plaintext, but not SASL', () => {
+  test('listener.security.protocol.map: connections between nodes can use TLS or plaintext, but not SASL', () => {
     const map = (protocol: string): string =>
       `${combined}listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:${protocol}\n`
     const { peerListener, warnings } = readNodeConfig('f', map('SSL'))
@@ -193,7 +193,7 @@ log.retention.check.interval.ms=300000
     expect(config.warnings[0]).not.toContain('num.io.threads')
   })
 
-  test('a node that is not in the voter list joins the quorum, and a warning is logged unless the node is broker-only', () => {
+  test('a node that is not in the voter list joins the quorum, and logs a warning unless it is a broker-only node', () => {
     const outsider = combined.replace('node.id=2', 'node.id=7')
     expect(readNodeConfig('f', outsider)).toMatchObject({
       nodeId: 7,

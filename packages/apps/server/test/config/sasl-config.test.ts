@@ -103,7 +103,7 @@ describe('client authentication', () => {
     expect(() => readNodeConfig('f', text, lost)).toThrow('refers to /lost, which cannot be read: there is no /lost')
   })
 
-  test('only a warning is logged if no PLAIN users are defined', () => {
+  test('if no PLAIN users are defined, the result is a warning rather than an error', () => {
     const { warnings } = read(
       'sasl.enabled.mechanisms=PLAIN',
       `listener.name.external.plain.sasl.jaas.config=${plain} required username="b" password="x";`

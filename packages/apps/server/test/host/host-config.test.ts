@@ -127,7 +127,7 @@ describe('the ports of additional processes', () => {
     expect(portsOf(50).slice(0, 2)).toEqual(portsOf(2))
   })
 
-  test('are also assigned for a broker without an inter-node listener', () => {
+  test('are assigned even if the broker has no inter-node listener', () => {
     const { processes } = read({
       'process.roles': 'broker',
       'node.id': '2',
@@ -159,7 +159,7 @@ test("processes share the host's memory limit, metrics endpoint and rack", () =>
   ])
 })
 
-test("directories in a setting are mapped to each process's own directories", () => {
+test('a setting that names directories is mapped to the corresponding directories of each process', () => {
   const { processes } = read({
     'gregor.processes': '2',
     'metadata.log.dir': '/fast',
@@ -209,7 +209,7 @@ test.each([
   [{ 'gregor.processes.id.step': '100' }, 'the process ids change'],
   [{ 'admin.port': '9000' }, 'the admin port changes'],
   [{ listeners: 'PLAINTEXT://:9093,CONTROLLER://:19092' }, "broker 1 would get another broker's port"]
-])('a rolling restart to the config %j has this problem: %s', (settings, problem) => {
+])('a rolling restart that applies the config %j reports this problem: %s', (settings, problem) => {
   const now = { 'gregor.processes': '2' }
   expect(changeProblem(read(now), read({ ...now, ...settings }))).toBe(problem)
 })

@@ -28,7 +28,7 @@ test('the response comes from the broker that has the data', async () => {
   expect(await ask('/groups/history?group=g', elsewhere, other)).toMatchObject(other['/groups/history'])
 })
 
-test('the "node" parameter selects one broker, which responds as it would on its own port', async () => {
+test('the "node" parameter selects one broker, and the response is the same as if that broker had been queried directly', async () => {
   const text = '# HELP a A.\n# TYPE a gauge\na 1\n'
   const metrics = { '/metrics': ok(text) }
   expect(await ask('/metrics?node=2', {}, metrics)).toEqual(ok(text))

@@ -89,7 +89,7 @@ test('metrics, health and readiness are served', async () => {
   expect(await (await get('/balance')).json()).toEqual({ state: 'balanced' })
 })
 
-test('a Kafka client gets no HTTP response, because it would misread the response as a frame size', async () => {
+test('does not send an HTTP response to a Kafka client, because the client would misread the response as a frame size', async () => {
   await start()
   /** ApiVersions v3, which is the first request of any client. */
   const request = Buffer.from('0000001a00120003000000010004746573740005746573740431', 'hex')

@@ -53,7 +53,7 @@ describe('the batch preparer thread', () => {
     })
   })
 
-  test('fails its current batch when it dies, and restarts for the next batch', async () => {
+  test('if the thread dies, its current batch fails, and the thread is restarted for the next batch', async () => {
     const deadly = undefined as unknown as BatchRules
     const lost = await Promise.allSettled([
       preparer.prepare(batchOf('a', 10), deadly, unpackedBytesMax),
@@ -63,7 +63,7 @@ describe('the batch preparer thread', () => {
     expect(await preparer.prepare(batchOf('a', 10), gzip, unpackedBytesMax)).toMatchObject({ ok: true })
   })
 
-  test('keeps its batches queued and retries if it cannot start because no file descriptor is available', async () => {
+  test('if the thread cannot start because no file descriptor is available, its batches stay queued and the start is retried', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'gregor-thread-'))
     const [entry, mark] = [join(directory, 'worker.mjs'), join(directory, 'started')]
     const worker = new URL('../../dist/io/batch-worker.js', import.meta.url).href

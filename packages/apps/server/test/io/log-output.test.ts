@@ -47,7 +47,7 @@ test('a pipe that nobody reads does not block the process or truncate lines', as
   closeSync(reader)
 })
 
-test('the process keeps running after the reader has exited', async () => {
+test('the process keeps running after the program that reads its output has exited', async () => {
   const path = join(directory, 'pipe')
   execFileSync('mkfifo', [path])
   const reader = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK)

@@ -12,7 +12,7 @@ afterEach(async () => {
   await rm(dir, { recursive: true })
 })
 
-test('a thread returns the same file details as the file system, and omits unreadable directories', async () => {
+test('a survey thread returns the same file details as reading the file system directly, and omits unreadable directories', async () => {
   dir = await mkdtemp(join(tmpdir(), 'gregor-survey-'))
   const directories = Array.from({ length: 60 }, (_, index) => join(dir, `t-${index}`))
   for (const [index, directory] of directories.entries()) {

@@ -158,7 +158,7 @@ describe("metric names match those of Kafka's JMX exporter", () => {
     expect(names.filter((name, index) => names.indexOf(name) !== index)).toEqual([])
   })
 
-  test('metrics that Kafka does not have are recognizable by their names', () => {
+  test('metrics that do not exist in Kafka can be recognized by their names', () => {
     const others = [...definitions.keys()].filter((name) => !/^(kafka|gregor)_[a-z0-9_]+$/.test(name))
     expect(others).toEqual([])
   })

@@ -20,7 +20,7 @@ test('the first and the most recent loss of a replica are both remembered', () =
   expect(onsetAfter([1, 2, 3], [1, 2], [1], [1, 3])).toEqual({ lackingMs: 1, worseMs: 2 })
 })
 
-test('clears both times when the ISR is complete again', () => {
+test('clears both onset times when the ISR is complete again', () => {
   expect(onsetAfter([1, 2, 3], [1], [1, 2, 3])).toBeUndefined()
   expect(onsetAfter([1, 2, 3], [1], [1, 2, 3], [2, 3])).toEqual({ lackingMs: 3, worseMs: 3 })
 })

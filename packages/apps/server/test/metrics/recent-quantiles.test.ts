@@ -31,7 +31,7 @@ describe('quantiles', () => {
     expect(quantiles.read(parts, 0)).toEqual([0, 0])
   })
 
-  test('are no longer affected by a one-minute spike after ten minutes', () => {
+  test('are no longer affected by a one-minute spike once ten minutes have passed', () => {
     const quantiles = new RecentQuantiles()
     quantiles.read(parts, 0)
     for (let index = 0; index < 1000; index++) quantiles.observe(500)

@@ -6,13 +6,13 @@ test('garbage is collected when buffers reach three quarters of their limit', ()
   expect([pacer.isDue(750), pacer.isDue(751)]).toEqual([false, true])
 })
 
-test('garbage is collected again only after another eighth of the limit has been allocated', () => {
+test('the next garbage collection is not due until another eighth of the limit has been allocated', () => {
   const pacer = new CollectionPacer(1000)
   pacer.collected(900)
   expect([pacer.isDue(1000), pacer.isDue(1025), pacer.isDue(1026)]).toEqual([false, false, true])
 })
 
-test('the garbage collections that V8 starts by itself are taken into account', () => {
+test('takes into account the garbage collections that V8 starts on its own', () => {
   const pacer = new CollectionPacer(1000)
   pacer.collected(900)
   expect([pacer.isDue(600), pacer.isDue(760)]).toEqual([false, true])

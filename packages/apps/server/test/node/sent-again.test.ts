@@ -219,8 +219,8 @@ async function tokenOf(cluster: TestCluster, via: number): Promise<Buffer> {
 }
 
 /**
- * Kills a broker and waits until it is back in the ISR. Returns the partitions that have this broker as their preferred
- * leader but are now led by another broker.
+ * Kills a broker and waits until it is back in the ISR. Returns the partitions whose preferred leader is this broker
+ * and whose current leader is a different broker.
  */
 async function withoutPreferredLeader(cluster: TestCluster, via: number): Promise<number[]> {
   const away = BrokerId(cluster.ids.find((id) => id !== via && id !== cluster.activeId)!)
@@ -260,7 +260,10 @@ afterEach(async () => {
   running = undefined
 })
 
-/** Sends a change request to a broker that is not the active controller, and then repeats it as a new request. */
+/**
+ * Sends a change request to a broker other than the active controller, and then sends the same change again in a new
+ * request.
+ */
 async function responsesTo({ prepare }: Change, { responsesToLose }: { responsesToLose: number }): Promise<unknown[]> {
   await running?.stop()
   const cluster = new TestCluster([1, 2, 3], { 'auto.leader.rebalance.enable': 'false', ...tokens })

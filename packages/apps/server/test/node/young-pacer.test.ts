@@ -21,7 +21,7 @@ test('buffers that are still in use do not trigger repeated garbage collections'
   expect(dueAt([20, 28, 29, 30, 35, 36])).toEqual([28, 36])
 })
 
-test('reading into the same buffer does not trigger a garbage collection', () => {
+test('repeatedly reading into the same buffer does not trigger a garbage collection', () => {
   expect(dueAt([20, 20, 20, 20, 20])).toEqual([])
 })
 

@@ -46,7 +46,10 @@ const FOLLOW_UP_DELAY_MS = 200
 const MOVES_PER_PLAN = 100
 /** This limit is low, because each leader change forces clients to look up the new leader. */
 const LEADERS_PER_PLAN = 5
-/** The number of leader changes per request for a departing broker. As in a shutdown, they all happen at once. */
+/**
+ * The number of leader changes in one request when leadership is being moved off a departing broker. All of these
+ * changes happen at the same time, as they do in a shutdown.
+ */
 const LEADERS_AWAY_PER_PLAN = 1_000
 /** The length of one time slice when the balancer plans for many partitions. */
 const SLICE_MS = 3
@@ -61,7 +64,7 @@ export class Balancer {
   #waiting: readonly Move[] = []
   /** Whether the cluster has changed in a way that invalidates the last plan. */
   #isStale = true
-  /** Whether moves have ended since the last round. */
+  /** Whether any moves have ended since the last round. */
   #hasEnded = false
   #timer: Timer | undefined
   #roundMs = Infinity
@@ -114,8 +117,8 @@ export class Balancer {
       if (state !== 'leaving') continue
       for (const replica of await this.#runInSlices(unplaceable(cluster, broker))) {
         const { partition, reason } = replica
-        // Such a replica will eventually move to a worse rack or host. Its move may be missing from the plan only
-        // because the plan is full.
+        // A replica that is held back by rack or host placement will eventually move to a worse rack or host. If the
+        // plan is full, that may be the only reason why the move is not in the plan.
         const mayFollow = (reason.kind === 'racks' || reason.kind === 'hosts') && moves.length === MOVES_PER_PLAN
         if (mayFollow || planned.has(keyOf(partition))) continue
         const text = explainUnplaceable(replica)

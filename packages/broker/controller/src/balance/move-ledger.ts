@@ -18,7 +18,10 @@ export const keyOf = ({ topicId, partition }: Pick<PartitionImage, 'topicId' | '
 export class MoveLedger {
   readonly #own = new Map<PartitionKey, Copy>()
 
-  /** Adopts earlier balancers' moves. A manually placed replica moves only if its broker is draining or dead. */
+  /**
+   * Adopts the moves that earlier balancers started. A manually placed replica is moved only if its broker is draining
+   * or dead.
+   */
   constructor(image: MetadataImage, wallMs: number) {
     const mayLeave = (id: BrokerId): boolean => isDraining(image, id) || image.brokers.get(id)?.fenced !== false
     for (const [topicId, moving] of image.reassignments) {

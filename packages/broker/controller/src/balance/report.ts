@@ -4,7 +4,7 @@ export interface BalanceReport {
   readonly reason: string | undefined
   readonly moving: number
   readonly moves: readonly PlannedMove[]
-  /** Explains why the brokers remain unbalanced, if no further move would help. */
+  /** If the brokers are still unbalanced but no further move would help, these notes explain why. */
   readonly notes: readonly string[]
   /** Replicas that must move off their brokers but currently cannot be placed anywhere else. */
   readonly stuck: readonly StuckReplica[]

@@ -240,7 +240,8 @@ export class BrokerSession implements BrokerLifecycle {
         cordoned: isCordoned()
       }
     })
-    // The next heartbeat is scheduled when the response arrives. If there is no response, this timer sends it again.
+    // The next heartbeat is scheduled when the response arrives. If no response arrives, this timer resends the current
+    // heartbeat.
     this.#later(heartbeatIntervalMs, () => this.#heartbeat())
   }
 

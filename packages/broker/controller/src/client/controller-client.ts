@@ -124,7 +124,10 @@ export class RetryingControllerClient implements ControllerClient {
     )
   }
 
-  /** Sends a request to the active controller. Retries after NOT_CONTROLLER or a lost response, until the timeout. */
+  /**
+   * Sends a request to the active controller. If the response is NOT_CONTROLLER or is lost, the request is retried
+   * until the timeout expires.
+   */
   async #request(request: () => CallRequestInput, requestOptions: RequestOptions): Promise<CallResponse> {
     const { what, timeoutMs, onResent, abortReason } = requestOptions
     const { clock, leader } = this.#options

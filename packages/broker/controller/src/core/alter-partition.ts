@@ -137,7 +137,10 @@ function changeProblem(
   return isr.every((member) => isEligible(state, member)) ? ErrorCode.NONE : ErrorCode.INELIGIBLE_REPLICA
 }
 
-/** Only the incarnation that caught up may join the ISR. A restarted broker may have lost records (KIP-903). */
+/**
+ * A broker may join the ISR only if it is still the same incarnation that caught up with the leader. A broker that has
+ * restarted since then may have lost records (KIP-903).
+ */
 function isEligible(state: ControllerState, { brokerId, brokerEpoch }: IsrChange['isr'][number]): boolean {
   const known = brokerEpoch < 0 || state.image.brokers.get(brokerId)?.epoch === brokerEpoch
   return known && canLead(state, brokerId)

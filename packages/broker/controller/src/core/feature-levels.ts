@@ -19,7 +19,7 @@ import type { ControllerState } from './state.ts'
 export interface Blocker {
   /** The node's name in messages, such as 'Broker 2'. */
   readonly node: string
-  /** Undefined if the node is a voter without a broker and has never reported its version to this controller. */
+  /** Undefined if the node is a controller-only voter that has never reported its version to this controller. */
   readonly levels: LevelRange | undefined
   readonly remedy: string
 }

@@ -3,14 +3,17 @@ import type { BrokerRegistration, ConfigRecord, MetadataStore, PartitionImage } 
 
 /**
  * If a broker registers with a different storage id, it has either lost its disk or been started without its volume.
- * Because the volume may come back, the metadata tracks which leaderless partitions were waiting for it. This
- * information is stored as configs of a resource type that older versions preserve but ignore. There is one resource
- * for each combination of broker, storage and topic.
+ * Because the volume may come back, the metadata tracks which leaderless partitions were waiting for that volume. This
+ * information is stored as configs, under a resource type that older versions preserve but ignore. There is one
+ * resource for each combination of broker, storage and topic.
  */
 const RESOURCE_TYPE = 1_021
 const key = 'partitions'
 
-/** A replica on the previous storage. It stays valid until another broker becomes leader in a new leader epoch. */
+/**
+ * A replica on the broker's previous storage. This entry stays valid until another broker becomes the leader in a new
+ * leader epoch.
+ */
 interface FormerReplica {
   readonly leaderEpoch: number
   /** True if this was an eligible leader replica (KIP-966). False if it was the last known leader. */
@@ -28,7 +31,10 @@ function record(resourceName: string, replicas: FormerReplicas | undefined): Con
   return { type: 'config', resourceType: RESOURCE_TYPE, resourceName, key, value: replicas && JSON.stringify(replicas) }
 }
 
-/** Returns records that list the partitions waiting for the storage of `former`, the registration being replaced. */
+/**
+ * `former` is the registration that is being replaced. Returns records that list the partitions that are waiting for
+ * that registration's storage.
+ */
 export function rememberStorage(image: MetadataStore, former: BrokerRegistration): ConfigRecord[] {
   const topics = new Map<TopicId, FormerReplicas>()
   for (const { topicId, partition, leader, leaderEpoch, elr, lastKnownElr } of image.partitionsOf(former.id)) {
@@ -42,8 +48,9 @@ export function rememberStorage(image: MetadataStore, former: BrokerRegistration
 }
 
 /**
- * Returns the stored information about a registering broker's storage. `forget` removes that information. It also
- * removes the information about the broker's other storage, unless a partition is waiting for that storage.
+ * Returns what the metadata has recorded about the storage that a broker is registering with. The records in `forget`
+ * remove that information. They also remove the information about any other storage that the broker has used, unless a
+ * partition is waiting for that storage.
  */
 export function recallStorage(
   image: MetadataStore,

@@ -34,9 +34,9 @@ export function wrongDirectories(awaited: BrokerRegistration, run: KafkaRun | un
 }
 
 /**
- * An imported partition waits for its last leader, which has the longest log and is the only eligible replica.
- * `lastKnownElr` lists the other replicas that have every committed record. Brokers that shut down cleanly take
- * precedence over a broker that was killed (KIP-966).
+ * An imported partition waits for its last leader, because that broker has the longest log and is the only eligible
+ * replica. `lastKnownElr` lists the other replicas that have every committed record. Brokers that were shut down
+ * cleanly take precedence over a broker that was killed (KIP-966).
  */
 export function giveWay(state: ControllerState, killed: BrokerId): PartitionRecord[] {
   const rules = topicRules(state.image, state.config)

@@ -7,7 +7,7 @@ import { canTakeOver, type ControllerState } from './state.ts'
 import { partitionRules } from './topic-rules.ts'
 
 /**
- * Elects another in-sync replica, because the current leader is too low on disk space to accept produced records.
+ * Elects another in-sync replica when the current leader is too low on disk space to accept records from producers.
  * Returns ELIGIBLE_LEADERS_NOT_AVAILABLE if no other broker has space, so that leadership does not keep moving between
  * full brokers.
  */

@@ -23,9 +23,9 @@ export interface Move {
 }
 
 /**
- * Returns the records that start a reassignment (KIP-455). If the ISR is already sufficient, the records complete the
- * reassignment. Removing a replica always starts a new leader epoch, because the removed replica deletes its log.
- * Without a new epoch, the leader could readmit the replica based on stale progress.
+ * Returns the records that start a reassignment (KIP-455). If the ISR is already sufficient, the returned records
+ * complete the reassignment immediately. Removing a replica always starts a new leader epoch, because the removed
+ * replica deletes its log. Without a new epoch, the leader could readmit the replica based on stale progress.
  */
 export function movePartition(state: ControllerState, move: Move): readonly MetadataRecord[] {
   const { partition, reassignment, rules } = move
@@ -36,7 +36,7 @@ export function movePartition(state: ControllerState, move: Move): readonly Meta
   const mayLead = (broker: BrokerId): boolean => canLead(state, broker)
   const required = over ? replicas.length : smallerFactor(reassignment)
   const next = over ? undefined : reassignment
-  // Changing the target or completing the reassignment may leave the replica list unchanged.
+  // The replica list may stay the same even when the target changes or the reassignment completes.
   const newVersion = !isSameMove(state.image.reassignment(topicId, index), next)
   const newEpoch = partition.replicas.some((broker) => !replicas.includes(broker))
   const record = changePartition(
@@ -55,7 +55,8 @@ function isSameMove(left: Reassignment | undefined, right: Reassignment | undefi
 
 /**
  * A reassignment completes once all new replicas are in sync and the ISR has enough target replicas to accept writes.
- * (Kafka requires only one.) If the replication factor is being lowered, all target replicas must be in sync.
+ * (Kafka requires only one target replica in the ISR.) If the replication factor is being lowered, all target replicas
+ * must be in sync.
  */
 function mayComplete({ reassignment, isr, rules }: Move): boolean {
   const { original, target } = reassignment
@@ -68,8 +69,9 @@ function mayComplete({ reassignment, isr, rules }: Move): boolean {
 }
 
 /**
- * Completes the reassignments that can finish after a config change or a controller failover. Returns at most as many
- * records as fit in one metadata log entry. Normally, an ISR change completes a reassignment.
+ * Completes any reassignments that have become ready to finish because of a config change or a controller failover.
+ * Normally, a reassignment is completed by an ISR change. Returns no more records than will fit in one metadata log
+ * entry.
  */
 export function completeMoves(state: ControllerState): MetadataRecord[] {
   const rules = topicRules(state.image, state.config)

@@ -62,7 +62,9 @@ export class MutationQuotas {
     return new MutationAllowance(isStrict, (change) => this.#take(quota, { ...change, isStrict }))
   }
 
-  /** Charges partitions to the quota, unless the client is already throttled. Returns the throttle time in ms. */
+  /**
+   * Counts the partitions against the quota, unless the client is already throttled. Returns the throttle time in ms.
+   */
   #take(
     { limit, sharedBy }: ClientQuota,
     { partitions, nowMs, isStrict }: Change & { readonly isStrict: boolean }
@@ -76,7 +78,7 @@ export class MutationQuotas {
     return isStrict ? 0 : Math.max(waitMs + costMs, 0)
   }
 
-  /** Drops the token buckets that have refilled, because the number of client ids is unbounded. */
+  /** Drops the token buckets that have refilled. This is necessary because the number of client ids is unbounded. */
   #forgetPaid(nowMs: number): void {
     for (const [sharedBy, paidMs] of this.#paidMs) if (paidMs <= nowMs) this.#paidMs.delete(sharedBy)
   }
@@ -107,8 +109,8 @@ export class MutationAllowance {
   }
 
   /**
-   * Charges a change to the quota, or rejects the change if the quota was already exceeded. Old clients do not know the
-   * error code for this, so the controller applies their changes and throttles them afterwards.
+   * Counts a change against the quota, or rejects the change if the quota has already been exceeded. Old clients do not
+   * know the error code for this rejection, so the controller applies their changes and then throttles those clients.
    */
   take(change: Change): { readonly code: number; readonly message: string } | undefined {
     const waitMs = Math.min(Math.ceil(this.#take(change)), WAIT_MS_MAX)

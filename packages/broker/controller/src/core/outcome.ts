@@ -26,8 +26,8 @@ export const REQUEST_RECORDS_MAX = 10_000
 export const SLICE_RECORDS_MAX = 50
 
 /**
- * The maximum number of records per metadata log entry. An entry can hold a full slice, even one that ends with the
- * largest possible topic.
+ * The maximum number of records per metadata log entry. An entry can hold a full slice of records, even if the last
+ * item in the slice is a topic of the maximum size.
  */
 export const ENTRY_RECORDS_MAX = REQUEST_RECORDS_MAX + SLICE_RECORDS_MAX
 

@@ -15,11 +15,14 @@ export interface PartitionChange {
   readonly replicas?: readonly BrokerId[]
   /** Defaults to the current ISR. */
   readonly isr?: readonly BrokerId[]
-  /** A broker that may be missing acknowledged records. Until it catches up, it is elected only as a last resort. */
+  /**
+   * A broker that may be missing some acknowledged records. Until the broker catches up, it is elected only as a last
+   * resort.
+   */
   readonly untrusted?: BrokerId | undefined
   /** A broker that has lost its log. The broker cannot become leader until it has caught up. */
   readonly wiped?: BrokerId | undefined
-  /** If true, the first replica is chosen as leader in preference to the current leader. */
+  /** If true, the first replica becomes the leader if possible, even if the partition already has another leader. */
   readonly preferred?: boolean
   /** Start a new leader epoch even if the leader is unchanged, because the leader's view of its followers is stale. */
   readonly newEpoch?: boolean

@@ -6,7 +6,10 @@ import { changePartition } from './partition-change.ts'
 import { canTakeOver, type ControllerState } from './state.ts'
 import { partitionRules, topicRules } from './topic-rules.ts'
 
-/** How long to wait after a broker last rejoined an ISR, so that it can regain all of its leaderships at once. */
+/**
+ * How long to wait after the last time a broker rejoined an ISR. The delay allows leadership of all its partitions to
+ * move back to the broker together.
+ */
 const PREFERRED_RETURN_DELAY_MS = 1_000
 
 type RebalanceConfig = Pick<BrokerConfigValues, 'leader.imbalance.check.interval.seconds'>
@@ -18,7 +21,7 @@ const checkIntervalMs = (config: RebalanceConfig): number => config['leader.imba
  * rejoins the ISR, and periodically for all partitions.
  */
 export class PreferredLeaders {
-  /** For each preferred leader that has rejoined an ISR, the time at which leadership moves back to it. */
+  /** Maps each preferred leader that has rejoined an ISR to the time at which it will get its leadership back. */
   readonly #returning = new Map<BrokerId, number>()
   #checkAllAtMs: number
 
@@ -32,7 +35,10 @@ export class PreferredLeaders {
     this.#returning.set(preferred, nowMs + PREFERRED_RETURN_DELAY_MS)
   }
 
-  /** Returns the records for the partitions that are due to return to their preferred leaders. */
+  /**
+   * Returns the records that move leadership back to the preferred leader, for each partition that is due for such a
+   * move.
+   */
   due(state: ControllerState, nowMs: number): MetadataRecord[] {
     const config = state.config.values
     if (!config['auto.leader.rebalance.enable']) return []

@@ -50,7 +50,7 @@ export function registerBroker(
   const { brokerId, incarnationId } = request
   const known = state.image.brokers.get(brokerId)
   if (known?.incarnationId === incarnationId) {
-    // The broker's supported features are missing if it was registered by an older controller.
+    // If an older controller registered the broker, the registration does not include the broker's supported features.
     const registration = { ...known, features: request.features }
     const learned = (known.features ?? '') !== request.features
     const records: MetadataRecord[] = learned ? [{ type: 'registerBroker', registration }] : []
@@ -76,7 +76,8 @@ export function registerBroker(
 
 /** A broker must support the feature levels that the cluster uses (KIP-584). */
 function levelProblem({ image }: ControllerState, request: RegisterRequest): Refusal | undefined {
-  // Report unchangeable feature levels first, since changing the other levels would not help.
+  // First check the features whose level cannot be changed. If the broker does not support one of those levels,
+  // changing the levels of the other features would not help.
   const final = features.filter((feature) => whyLevelIsFinal(image, feature) !== undefined)
   for (const feature of [...final, ...features]) {
     const { minLevel, maxLevel } = levelsOf(request.features, feature)
@@ -105,8 +106,8 @@ function registrationOf(request: RegisterRequest, epoch: BrokerEpoch): BrokerReg
 /**
  * A broker with a new data directory has lost its logs. A broker that shut down uncleanly has lost its unflushed
  * records. In both cases, the broker must not be a leader until it is in sync again. An unclean shutdown does not
- * affect topics that flush records before acknowledging them. If a broker comes back with a previous directory, it
- * becomes eligible again for the partitions that have been leaderless since it left.
+ * affect topics that flush records before acknowledging them. If a broker comes back with a data directory that it used
+ * earlier, it is again eligible to lead the partitions that have had no leader since the broker left.
  */
 function distrust(
   state: ControllerState,

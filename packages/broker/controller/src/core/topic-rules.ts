@@ -69,8 +69,9 @@ export function partitionRules(
 }
 
 /**
- * The order in which brokers migrate from Apache Kafka must not affect which records are kept. A partition has both
- * `elr` and `lastKnownElr` only between its migration and the election of its first leader (see `from-kafka.ts`).
+ * The order in which brokers migrate from Apache Kafka must not affect which records are kept. A partition's `elr` and
+ * `lastKnownElr` are both non-empty only from the time it is migrated until its first leader is elected (see
+ * `from-kafka.ts`).
  */
 export function allowsUnclean({ elr, lastKnownElr }: PartitionImage, { unclean }: TopicRules): boolean {
   return unclean && (elr.length === 0 || lastKnownElr.length === 0)

@@ -1,11 +1,14 @@
 import { crc32 } from 'node:zlib'
 
-/** Each value starts with a checksum of the rest of the value, so this many leading bytes identify it. */
+/**
+ * The number of leading bytes that are enough to identify a value. This works because each value starts with a checksum
+ * of its remaining bytes.
+ */
 const HEAD_BYTES = 64
 
 /**
- * A checksum over all keys and values of the metadata log. Each write stores the new sum. If an earlier write is lost
- * or undone, the stored sum no longer matches the content.
+ * A checksum over all keys and values of the metadata log. Each write stores the updated checksum. If an earlier write
+ * is lost or undone, the stored checksum no longer matches the content.
  */
 export class ContentChecksum {
   readonly #named = new Map<string, number>()

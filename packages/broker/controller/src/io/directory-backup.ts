@@ -1,7 +1,7 @@
 import * as fs from 'node:fs/promises'
 import { join } from 'node:path'
 
-/** A backup of a database directory. The backup keeps the old files while the open database writes new ones. */
+/** A backup of a database directory. The backup preserves the old files, even as the open database writes new ones. */
 export interface DirectoryBackup {
   /** Restores the directory; the database must be closed. */
   restore(): Promise<void>

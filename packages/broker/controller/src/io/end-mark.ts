@@ -12,7 +12,7 @@ export interface LogEnd {
   readonly index: number
 }
 
-/** The length of each line. The file has two lines that are overwritten in turn, so one is always intact. */
+/** The length of each line. The file has two lines, and writes alternate between them, so one line is always intact. */
 const LINE_BYTES = 64
 /** The maximum delay before a sync. An unsynced marker survives a process crash but not a power failure. */
 const SYNC_AFTER_MS = 1_000

@@ -39,7 +39,10 @@ export interface LevelRaftStorageOptions {
    * no longer knows how it voted or what it acknowledged, so it must not rejoin as if nothing had happened.
    */
   readonly expectExisting: boolean
-  /** False if the last writer may be an older version without seals and end markers. If so, both are ignored. */
+  /**
+   * False if the last writer may be an older version that does not write seals or end markers. In that case, any
+   * existing seals and end markers are ignored.
+   */
   readonly sealed: boolean
 }
 
@@ -90,10 +93,10 @@ class LevelRaftStorage implements RaftStorage {
   #first = 1
   #last = 0
   #sum = new ContentChecksum()
-  /** The sequence number of writes continues across restarts. */
+  /** The write sequence number. It keeps increasing across restarts. */
   #sequence = 0
   #mark: EndMark | undefined
-  /** The last successful write of this process. */
+  /** The last write that this process completed successfully. */
   #written: LogEnd = { sequence: 0, index: 0 }
   /** True if a write failed and may have been partially stored. */
   #isTorn = false
@@ -194,9 +197,9 @@ class LevelRaftStorage implements RaftStorage {
   }
 
   /**
-   * After an incomplete write, LevelDB would keep appending behind the partial record, and the next startup would treat
-   * all later records as damaged. Reopening the database drops the partial record. The reopened database must match the
-   * state from either before or after the write.
+   * After an incomplete write, LevelDB would keep appending after the partial record, and the next startup would treat
+   * all later records as damaged. Reopening the database drops the partial record. The reopened database must match
+   * either the state before the write or the state after it.
    */
   async #reopen(): Promise<void> {
     const { directory } = this.#options
@@ -220,7 +223,7 @@ class LevelRaftStorage implements RaftStorage {
     await files.drop()
   }
 
-  /** Returns advice for the operator in case no other node has a copy of the metadata. */
+  /** Returns advice that tells the operator what to do if no other node has a copy of the metadata. */
   #remedy(content: Content | undefined): string {
     const restore = `restore ${this.#options.directory} from a backup`
     try {

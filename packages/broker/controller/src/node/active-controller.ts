@@ -25,7 +25,10 @@ export interface ActiveControllerOptions {
   readonly operationSeconds: Histogram
 }
 
-/** The operation's response if its records are committed up to `index`. Otherwise, the reason for the failure. */
+/**
+ * Holds the operation's response if its records have been committed up to `index`. Otherwise, it holds the reason for
+ * the failure.
+ */
 export type RunResult<Response> =
   | { readonly ok: true; readonly response: Response; readonly index: number }
   | { readonly ok: false; readonly refusal: Refusal }
@@ -34,8 +37,9 @@ export type RunResult<Response> =
 const TICK_MS = 200
 
 /**
- * The maximum number of uncommitted slices of a long request. With a limit of one, every slice would need its own round
- * trip and fsync. Thousands of partitions would then stay out of sync much longer after a restart.
+ * The maximum number of slices of a long request that may be uncommitted at the same time. With a limit of one, every
+ * slice would need its own round trip and fsync. Thousands of partitions would then stay out of sync much longer after
+ * a restart.
  */
 const SLICES_AHEAD_MAX = 100
 
@@ -120,7 +124,10 @@ export class ActiveController {
     return true
   }
 
-  /** Rejects an oversized change up front. Otherwise, replays the proposed records without waiting for the commit. */
+  /**
+   * Rejects an oversized change up front. For any other change, replays the proposed records without waiting for them
+   * to be committed.
+   */
   #propose(
     records: readonly MetadataRecord[],
     index: number,
@@ -133,7 +140,10 @@ export class ActiveController {
       if (proposed.error === 'notLeader') return notController().refusal
       const tooLarge = 'The change is too large for the metadata log: split the request'
       if (proposed.error === 'tooLarge') return refusal(ErrorCode.POLICY_VIOLATION, tooLarge)
-      return refusal(ErrorCode.REQUEST_TIMED_OUT, 'The metadata log cannot accept more changes now: try again')
+      return refusal(
+        ErrorCode.REQUEST_TIMED_OUT,
+        'The metadata log cannot accept any more changes right now: try again'
+      )
     }
     const { firstIndex, outcome } = proposed.value
     invariant(firstIndex === index, 'records were appended at an unexpected log index', { firstIndex, index })

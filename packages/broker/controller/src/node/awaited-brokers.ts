@@ -4,8 +4,9 @@ import type { Operation } from '../core/outcome.ts'
 import type { ControllerState } from '../core/state.ts'
 
 /**
- * Wraps an operation to track which brokers must apply its changes before the response is sent. New partitions must be
- * known to their leaders. Changes to users, ACLs, quotas and reassignments must be known to all live brokers.
+ * Wraps an operation in order to track which brokers must apply the operation's changes before the response is sent. If
+ * the operation creates partitions, their leaders must know about them. If it changes users, ACLs, quotas or
+ * reassignments, all live brokers must know about the change.
  */
 export function notingBrokers<Response>(operation: Operation<Response>): {
   readonly operation: Operation<Response>

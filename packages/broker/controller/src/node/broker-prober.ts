@@ -2,15 +2,16 @@ import type { BrokerId, Clock, Logger } from '@gregor/base'
 import type { BrokerRegistration } from '@gregor/metadata'
 import { type FailureDetector, PeerError, type Peers } from '@gregor/rpc'
 
-/** The probe timeout for a broker that was reported as unreachable. A slow broker gets more time. */
+/** The timeout for probing a broker that has been reported as unreachable. A slow broker gets more time. */
 const RESPONSE_TIMEOUT_MS = 600
 /** How long the result "gone" stays cached for an incarnation. */
 const GONE_CACHE_MS = 500
 
 /**
- * 'gone': the process has exited or was replaced by another incarnation. 'silent': the probe timed out because of the
- * network or a pause. 'late': the probe timed out, but either the probed node still responds to the quorum or this node
- * cannot reach any other node.
+ * 'gone': the process has exited or was replaced by another incarnation.
+ * 'silent': the probe timed out because of the network or a pause.
+ * 'late': the probe timed out, but one of two things is true. Either the probed node still responds to the quorum, or
+ * this node cannot reach any other node.
  */
 export type ProbeResult = 'alive' | 'gone' | 'silent' | 'late'
 
@@ -77,7 +78,7 @@ export class BrokerProber {
       return response.incarnationId === incarnationId ? 'alive' : 'gone'
     } catch (error) {
       if (!(error instanceof PeerError)) throw error
-      logger.info({ broker: id, kind: error.kind }, `a broker does not respond: ${error.message}`)
+      logger.info({ broker: id, kind: error.kind }, `a broker is not responding: ${error.message}`)
       return error.kind === 'deadline' ? 'silent' : 'gone'
     } finally {
       connection.close()

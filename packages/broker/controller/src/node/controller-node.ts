@@ -71,7 +71,7 @@ export interface BrokerDescription {
   readonly endpoints: readonly Endpoint[]
   readonly rpcHost: string
   readonly rpcPort: number
-  /** The epoch of the previous incarnation after a clean shutdown; -1 otherwise. */
+  /** The broker epoch of the previous incarnation if that incarnation shut down cleanly. Otherwise, the value is -1. */
   readonly previousBrokerEpoch: number
   /** The id of the data directory (`directory.id` in meta.properties). */
   readonly storageId: string
@@ -83,8 +83,8 @@ export interface ControllerNodeOptions {
   readonly incarnationId: string
   /**
    * The `directory.id` of the metadata log directory. Together with the node id, it identifies this quorum member
-   * (KIP-853). The id must be stored durably before `start` is called. If the metadata log was lost, the id must
-   * instead be a new one.
+   * (KIP-853). The directory id must be stored durably before `start` is called. If the metadata log was lost, a new
+   * directory id must be used instead.
    */
   readonly directoryId: string
   /** `controller.quorum.voters`: either the initial voters or the nodes through which the quorum is discovered. */
@@ -105,8 +105,8 @@ export interface ControllerNodeOptions {
   /** If false, this node is only a controller and registers no broker. Defaults to true. */
   readonly registers?: boolean
   /**
-   * Called when the other nodes have learned this node's new directory id after the loss of its metadata log. The
-   * callback must persist `directoryId`.
+   * If this node has lost its metadata log, this callback is called once the other nodes have learned its new directory
+   * id. The callback must persist `directoryId`.
    */
   readonly onReadmitted?: () => Promise<void>
   /**
@@ -239,7 +239,10 @@ class Node implements ControllerNode {
     if (this.#options.registers !== false) this.#session.start()
   }
 
-  /** Any node can serve quorum state queries and inter-broker requests. Other requests need the active controller. */
+  /**
+   * Any node can serve inter-broker requests and queries for the quorum state. All other requests must go to the active
+   * controller.
+   */
   async #call(request: CallRequest, peer: PeerIdentity): Promise<CallResponseInput> {
     const { serveBroker, serveMisplacedState } = this.#options
     if (request.misplacedState !== undefined && serveMisplacedState) return serveMisplacedState(request.misplacedState)
@@ -429,7 +432,8 @@ class Node implements ControllerNode {
     this.#options.logger.info({ leader, term }, 'the quorum has a leader')
     this.#metrics.elections.inc()
     this.#tracker.changed()
-    // A new leader cannot respond until it becomes active, so the broker on the same node waits until then.
+    // A new leader cannot respond until it becomes active, so a broker on the same node as the leader waits for that to
+    // happen.
     if (leader !== this.#options.nodeId) this.#session.leaderChanged()
   }
 

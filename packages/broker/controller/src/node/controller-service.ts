@@ -61,7 +61,10 @@ export class ControllerService {
     return this.refused(refusal(ErrorCode.INVALID_REQUEST, 'This version does not support the call'))
   }
 
-  /** Probes an incarnation that may have died, and fences it if it does not respond. Returns whether it is alive. */
+  /**
+   * Probes a broker incarnation that may have died. If the incarnation does not respond, it is fenced. Returns true if
+   * it is alive.
+   */
   async suspect(active: ActiveController, broker: BrokerId, epoch?: BrokerEpoch): Promise<boolean> {
     const registration = active.registration(broker)
     if (registration === undefined || registration.fenced) return false
@@ -72,8 +75,8 @@ export class ControllerService {
 
   /**
    * Probes all brokers that are considered alive, because a new active controller has not heard from them yet. Slow
-   * brokers still get their full session timeout, except for the broker on the previous controller's node. That broker
-   * is probably dead, since the quorum has already timed out waiting for its node.
+   * brokers still get their full session timeout. The exception is the broker that runs on the same node as the
+   * previous controller. That broker is probably dead, since the quorum has already timed out waiting for that node.
    */
   probeAllBrokers(active: ActiveController, predecessor: BrokerId): void {
     for (const broker of active.core.state.image.brokers.values()) {

@@ -23,8 +23,8 @@ export interface QuorumAdminOptions {
 }
 
 /**
- * Serves one Kafka API with encoded bodies. A Refusal is meant for the forwarding broker, not for the client. Rejects
- * with a ProtocolError if the request is malformed.
+ * Handles one Kafka API. The request and response bodies are passed in encoded form. A Refusal is meant for the
+ * forwarding broker, not for the client. The promise rejects with a ProtocolError if the request is malformed.
  */
 type Serve = (active: ActiveController, version: number, body: Uint8Array) => Promise<Buffer | Refusal>
 

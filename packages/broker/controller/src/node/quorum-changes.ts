@@ -30,7 +30,7 @@ export interface QuorumChangesOptions {
 /** How long a membership change may wait for an earlier change to finish, or for its own commit. */
 const CHANGE_WAIT_MS = 10_000
 const POLL_INTERVAL_MS = 20
-/** The timeout for pinging the member that a joining node would replace. It is longer if the member is slow. */
+/** The ping timeout for the member that a joining node would replace. The timeout is longer if that member is slow. */
 const pingMs = { usual: 1_500, most: 8_000 }
 
 /** Changes the quorum membership, one change at a time. Each step waits for the previous step to commit. */
@@ -79,7 +79,10 @@ export class QuorumChanges {
     })
   }
 
-  /** A leader could not respond after removing itself, so it resigns first. The new leader handles the retry. */
+  /**
+   * A leader would be unable to respond after removing itself, so it resigns first. The new leader handles the retried
+   * request.
+   */
   async #handOver(): Promise<Refusal> {
     const { clock, raft } = this.#options
     const deadlineMs = clock.monotonicMs() + CHANGE_WAIT_MS
@@ -201,7 +204,10 @@ export class QuorumChanges {
   }
 }
 
-/** How many ticks a member is considered alive after a message. This is one election timeout (several heartbeats). */
+/**
+ * The number of ticks for which a member is considered alive after a message arrives from it. This equals one election
+ * timeout, which spans several heartbeats.
+ */
 const ALIVE_TICKS_MAX = 20
 
 function notController(): Refusal {

@@ -53,7 +53,10 @@ export function describeQuorum(
   }
 }
 
-/** A broker advertises its admin server in its configs. A controller-only node must advertise it here instead. */
+/**
+ * A broker advertises its admin server in its configs. A controller-only node must advertise its admin server here
+ * instead.
+ */
 function adminListener(
   { image, status, adminPort = 0 }: QuorumSituation,
   host: string

@@ -99,7 +99,10 @@ class Session {
     this.#send({ registered: { brokerEpoch: this.#epoch } })
   }
 
-  /** If another incarnation appears to be alive, probes it first and replaces it if it does not respond. */
+  /**
+   * If another incarnation appears to be alive, this method probes it first. If the other incarnation does not respond,
+   * the new one replaces it.
+   */
   async #tryRegister(active: ActiveController, request: RegisterRequest): Promise<RunResult<RegisterResponse>> {
     const register = () => active.run((state, context) => registerBroker(state, request, context))
     const first = await register()

@@ -1,7 +1,7 @@
 /** Backoff between two rounds of requests. It doubles up to the maximum. */
 const backOffRangeMs = { least: 20, most: 500 }
 
-/** Returns the backoff after an unsuccessful round. Rounds are counted from 0. */
+/** Returns how long to back off after an unsuccessful round. Rounds are counted from 0. */
 export function backOffMs(round: number): number {
   return Math.min(backOffRangeMs.least * 2 ** Math.min(round, 10), backOffRangeMs.most)
 }

@@ -25,19 +25,24 @@ export interface MembershipMonitorOptions {
   readonly logger: Logger
 }
 
-/** A member that finds no leader in several consecutive checks verifies that it is still in the quorum. */
+/** If a member finds no leader in several consecutive checks, it verifies that it still belongs to the quorum. */
 const leaderCheck = { everyMs: 1_000, count: 3 }
 /** The number of rounds between warnings while there is no leader. This yields about one warning per minute. */
 const ROUNDS_PER_WARNING = 20
 
-/** Ensures that this node has a leader, that its address is known, and that it starts voting as early as it can. */
+/**
+ * Ensures that this node has a leader, that this node's address is known, and that this node starts voting as early as
+ * possible.
+ */
 export class MembershipMonitor {
   readonly #options: MembershipMonitorOptions
   #askingToVote = false
   #leaderless = 0
   #leaderlessRounds = 0
   #whyLost: string | undefined
-  /** According to another node, a directory replacement or a quorum recovery happened at or before this index. */
+  /**
+   * Another node has reported that a directory was replaced, or that the quorum was recovered, at or before this index.
+   */
   #replacedAt = 0
   #stopped = false
   #timer: Timer | undefined
@@ -67,14 +72,16 @@ export class MembershipMonitor {
     return this.#options.raft.leaderId === noNode ? this.#whyLost : undefined
   }
 
-  /** Another node's state may show that this directory was replaced while this node was offline. */
+  /**
+   * The state reported by another node may show that this node's directory was replaced while this node was offline.
+   */
   heard({ members, applied, recoveryIndex = 0 }: QuorumState): void {
     this.outdatedBefore(recoveryIndex)
     const member = members.find(({ nodeId }) => nodeId === this.#options.nodeId)
     if (applied !== undefined && this.#isOtherDirectory(member)) this.outdatedBefore(applied.index)
   }
 
-  /** This node must not vote or lead before it has applied `index`. */
+  /** This node must not vote or become the leader until it has applied the entry at `index`. */
   outdatedBefore(index: number): void {
     if (index <= this.#replacedAt) return
     this.#replacedAt = index
@@ -94,7 +101,10 @@ export class MembershipMonitor {
     if (this.#wantsVote()) void this.#askToVote()
   }
 
-  /** If the node ran with another directory in the meantime, this directory is missing that run's votes and acks. */
+  /**
+   * If the node has run with a different directory in the meantime, the votes and acks from that run are missing from
+   * this directory.
+   */
   #suspendWhileReplaced(): void {
     const { raft, image, nodeId } = this.#options
     raft.suspendVoting(raft.appliedIndex < this.#replacedAt || this.#isOtherDirectory(image.quorumMembers.get(nodeId)))
@@ -113,7 +123,10 @@ export class MembershipMonitor {
     return mayBootstrap && this.#shouldVote() === false && vacancies(image).length > 0 && !isDraining(image, nodeId)
   }
 
-  /** Whether the metadata says that this directory should vote. Undefined if the directory is not recorded. */
+  /**
+   * Whether this directory should be a voter according to the metadata. Undefined if the metadata has no record of the
+   * directory.
+   */
   #shouldVote(): boolean | undefined {
     const { nodeId, directoryId, image } = this.#options
     const member = image.quorumMembers.get(nodeId)
@@ -140,9 +153,9 @@ export class MembershipMonitor {
 
   /**
    * Rejoins the quorum if necessary. An unnecessary request is harmless. A member must rejoin if it was removed while
-   * it was down, or if it has a new address. It must also rejoin if a leader added it to the quorum but died before
-   * writing its member record. If this directory was replaced, the node rejoins only after a leader has sent it the
-   * log.
+   * it was down, or if it has a new address. It must also rejoin if a leader added it to the quorum and then died
+   * before writing the member record. If this node's directory was replaced, the node does not rejoin until it has
+   * received the log from a leader.
    */
   async #check(): Promise<void> {
     const { raft, quorumClient, nodeId, directoryId } = this.#options
@@ -175,7 +188,7 @@ export class MembershipMonitor {
     if (why !== undefined && (isDue || why !== this.#whyLost))
       logger.error({ voters }, `the quorum has no leader: ${why}`)
     else if (isDue) {
-      const advice = `start a majority of the voters. If most have lost their disks, ${recoveryAdvice}`
+      const advice = `start a majority of the voters. If most of the voters have lost their disks, ${recoveryAdvice}`
       logger.warn({ voters, responding: [...states.keys()] }, `the quorum has no leader: ${advice}`)
     }
     this.#whyLost = why

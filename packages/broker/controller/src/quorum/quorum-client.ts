@@ -73,7 +73,8 @@ export class QuorumClient {
     const { contacts } = book
     const responses = new Map<BrokerId, QuorumState>()
     const hear = (response: CallResponse | undefined): BrokerId | undefined => this.#hear(response, responses)
-    // Known members are queried by id, but an address learned from a bootstrap server may lead to the wrong node.
+    // Known members are queried by id. However, an address that was learned from a bootstrap server may belong to a
+    // different node than expected.
     const queriesServers = contacts.length === 0 || contacts.some((id) => this.#failures.has(String(id)))
     await Promise.all([
       ...contacts.map(async (id) => hear(await this.#ask(id, this.#stateRequest(), STATE_DEADLINE_MS))),
@@ -183,7 +184,10 @@ export class QuorumClient {
     }
   }
 
-  /** Logs a rejection for a problem that only the peer can detect: wrong cluster, wrong node or duplicate node id. */
+  /**
+   * Logs that a peer rejected this node because of a problem that only the peer can detect: wrong cluster, wrong node
+   * or duplicate node id.
+   */
   #logRejection(place: object, message: string): void {
     if (this.#logged.has(message) || this.#logged.size >= REJECTIONS_MAX) return
     this.#logged.add(message)

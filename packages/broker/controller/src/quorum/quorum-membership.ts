@@ -38,11 +38,11 @@ import { WakeableSleep } from './wakeable-sleep.ts'
 
 export interface QuorumMembershipOptions {
   readonly nodeId: BrokerId
-  /** The `directory.id` of the metadata log directory. It is durable, unless the log was lost. */
+  /** The `directory.id` of the metadata log directory. The id is durable unless the log was lost. */
   readonly directoryId: string
   /** All nodes in `controller.quorum.voters`. This node may be one of them. */
   readonly voters: readonly QuorumMember[]
-  /** True if this node has the controller role. If so, it can replace a removed voter or use bootstrap servers. */
+  /** True if this node has the controller role. Such a node can replace a removed voter or use bootstrap servers. */
   readonly mayBootstrap: boolean
   readonly address: () => { readonly host: string; readonly port: number }
   /** Set if the directories were migrated from Apache Kafka. */
@@ -53,7 +53,10 @@ export interface QuorumMembershipOptions {
   readonly book: AddressBook
   /** Called when the other nodes have learned this node's new directory id after the loss of its metadata log. */
   readonly onReadmitted: () => Promise<void>
-  /** Called once the directory has a metadata log. Raft does not start until the callback has recorded this. */
+  /**
+   * Called once the directory has a metadata log. Raft does not start until the callback has recorded that the log
+   * exists.
+   */
   readonly onMember: () => Promise<void>
   readonly onFeatures: (nodeId: BrokerId, features: string) => void
   readonly onFailure: (error: Error) => void
@@ -163,7 +166,7 @@ export class QuorumMembership {
     this.#monitor.applied()
   }
 
-  /** The known nodes with which this node would bootstrap a quorum. */
+  /** The nodes that this node would bootstrap a quorum with, as far as they are known. */
   get #founders(): readonly QuorumMember[] {
     const { voters } = this.#options
     return voters.length > 0 ? voters : this.#quorumClient.founders
@@ -216,7 +219,7 @@ export class QuorumMembership {
     if (this.#stopped) return true
     const how = { firstVoters, joining: false }
     if (first.type === 'wait') {
-      // Every second round only confirms the result of the previous round.
+      // Every other round only confirms the result of the previous round.
       if (isTimeToLog(round >> 1))
         logger.warn({}, `waiting for the Apache Kafka metadata from all voters: ${first.why}`)
       await this.#pause.wait(backOffMs(round))
@@ -260,8 +263,8 @@ export class QuorumMembership {
   }
 
   /**
-   * Warns if the directory may belong to another cluster. The node would rejoin that cluster, because it reads the list
-   * of voters from its metadata rather than from the config.
+   * Warns if the directory may belong to another cluster. If it does, the node would rejoin that cluster, because the
+   * node reads the list of voters from its metadata rather than from the config.
    */
   #logForeignQuorum({ firstVoters, contacts }: QuorumOrigin): void {
     const { logger, raft, voters, nodeId } = this.#options
@@ -276,7 +279,10 @@ export class QuorumMembership {
     )
   }
 
-  /** Persists the member's origin and then starts Raft. The member cannot vote or acknowledge entries before that. */
+  /**
+   * Persists the member's origin and then starts Raft. The member cannot vote or acknowledge entries until its origin
+   * has been persisted.
+   */
   async #become(
     how: { readonly firstVoters: readonly QuorumMember[]; readonly joining: boolean },
     hardState?: HardState,
@@ -307,7 +313,10 @@ export class QuorumMembership {
     this.#markLoaded()
   }
 
-  /** Joins with an empty log. Adopts the leader's term, regardless of any votes cast with another directory. */
+  /**
+   * Joins with an empty log. Adopts the leader's term, regardless of any votes that this node cast when it had a
+   * different directory.
+   */
   async #join(): Promise<void> {
     const { logger, nodeId, directoryId } = this.#options
     logger.info({ nodeId, directoryId }, 'joining the quorum with an empty metadata log')

@@ -40,7 +40,10 @@ export interface RecoveryPlan {
   /** The newest copy of the metadata. The recovered quorum starts from this copy. */
   readonly source: { readonly nodeId: BrokerId; readonly term: number; readonly index: number; readonly topics: number }
   readonly nodes: readonly ExaminedNode[]
-  /** True if a majority of the voters may still have their logs. If so, starting them may avoid the recovery. */
+  /**
+   * True if a majority of the voters may still have their logs. If so, starting those voters may make the recovery
+   * unnecessary.
+   */
   readonly mayBeNeedless: boolean
   readonly partitionsAtRisk: readonly PartitionAtRisk[]
   /** The single atomic write to this node's metadata log that performs the recovery. */
@@ -75,7 +78,8 @@ export async function planRecovery(options: RecoveryOptions): Promise<Result<Rec
     if (!newest.ok) return newest
     const { image, ...position } = newest.value
     const unsupported = unsupportedFeature(image)
-    if (unsupported !== undefined) return err(`the cluster uses ${unsupported}: use the version that its nodes run`)
+    if (unsupported !== undefined)
+      return err(`the cluster uses ${unsupported}: use the same Gregor version as the cluster's nodes`)
     const others = [...image.quorumMembers.values()].filter((member) => member.nodeId !== nodeId)
     const nodes = others.map((member): ExaminedNode => {
       const state = states.get(member.nodeId)

@@ -2,8 +2,8 @@ import type { Random, Scheduler, Timer } from '@gregor/base'
 import { noNode, type NodeId } from 'raft-ts'
 
 /**
- * In the first attempt, the voters start their elections one after another, so that they rarely compete. The voter that
- * follows the lost leader goes first. Each voter waits 8 to 20 ms, plus 40 ms for each voter ahead of it. Later
+ * In the first attempt, the voters start their elections one after another, so that they rarely compete. The next voter
+ * in order after the lost leader goes first. Each voter waits 8 to 20 ms, plus 40 ms for each voter ahead of it. Later
  * attempts use a random delay of 20 to 180 ms that doubles each time. This allows for slow disks and networks, and
  * keeps members from aborting their own elections.
  */

@@ -2,7 +2,9 @@ import { BrokerId, type Clock } from '@gregor/base'
 import type { FailureDetector } from '@gregor/rpc'
 import { noNode, type NodeId, type RaftMessage, type SoftState } from 'raft-ts'
 
-/** A follower expects regular messages from its leader, and a leader expects them from all other members. */
+/**
+ * A follower expects to hear from its leader regularly, and a leader expects to hear from all other members regularly.
+ */
 export class QuorumLiveness {
   readonly #clock: Clock
   readonly #detector: FailureDetector

@@ -75,7 +75,9 @@ export interface RaftDriverOptions {
   readonly timing: RaftTiming
   /** A new snapshot is taken once the entries since the previous snapshot add up to this many bytes. */
   readonly snapshotIntervalBytes: number
-  /** Whether a member's current directory differs from the one in the applied metadata. */
+  /**
+   * Whether a member's current directory differs from the directory that the applied metadata lists for that member.
+   */
   readonly hasOtherDirectory: (member: NodeId) => boolean
   readonly detector: FailureDetector
   readonly clock: Clock
@@ -85,8 +87,8 @@ export interface RaftDriverOptions {
 }
 
 /**
- * The maximum number of entries to retain from before a snapshot. A member that lags slightly can use them to catch up
- * without the snapshot. Their total size is also capped at the snapshot interval.
+ * How many of the entries that precede a snapshot are retained, at most. A member that lags slightly can use these
+ * entries to catch up without the snapshot. Their total size is also capped at the snapshot interval.
  */
 const ENTRIES_KEPT_MAX = 1_000
 /**
@@ -198,7 +200,7 @@ export class RaftDriver {
     this.#started = true
   }
 
-  /** The member's origin, or undefined until it has started. */
+  /** The member's origin, or undefined until the member has started. */
   get origin(): QuorumOrigin | undefined {
     return this.#origin
   }
@@ -405,7 +407,7 @@ export class RaftDriver {
         if (applied) return this.#pumpLater()
         const ready = this.#node.takeReady()
         this.#take(ready)
-        // The whole log on disk is applied before this node responds to other nodes.
+        // This node applies the entire on-disk log before it responds to other nodes.
         applied = this.#started && ready.committedEntries.length > 0
       }
     } finally {

@@ -2,8 +2,9 @@ import type { QuorumMember } from '@gregor/metadata'
 import type { Entry, HardState, Snapshot } from 'raft-ts'
 
 /**
- * Describes how a directory's metadata log was created. The origin is stored before anything else, and determines how
- * the member starts. If a directory has no origin, no vote or acknowledgement was ever sent from it.
+ * Describes how a directory's metadata log was created. The origin is stored before anything else, and it determines
+ * how the member starts. If a directory has no origin, the node has never sent a vote or an acknowledgement while using
+ * that directory.
  */
 export interface QuorumOrigin {
   /** The `directory.id` of the metadata log directory. */
@@ -12,7 +13,10 @@ export interface QuorumOrigin {
   readonly firstVoters: readonly QuorumMember[]
   /** The nodes that this member may contact to discover the other members. */
   readonly contacts: readonly QuorumMember[]
-  /** True if the node may have voted with another directory. If so, it must apply its member record to vote. */
+  /**
+   * True if the node may have voted earlier while using a different directory. In that case, it cannot vote until it
+   * has applied its member record.
+   */
   readonly joining: boolean
 }
 

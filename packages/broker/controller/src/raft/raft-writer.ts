@@ -38,7 +38,7 @@ export class RaftWriter {
     this.#start()
   }
 
-  /** Replaces the log up to `snapshot`, which is a snapshot of the local state. */
+  /** Replaces the first part of the log with `snapshot`, which is a snapshot of the local state. */
   compact(snapshot: Snapshot, keepEntries: number): void {
     this.#compaction = { snapshot, keepEntries }
     this.#start()

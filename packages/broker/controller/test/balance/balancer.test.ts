@@ -184,7 +184,7 @@ describe('gregor.drain: a draining broker', () => {
     expect(partitions().filter(({ leader }) => leader === 3)).toEqual([])
   })
 
-  test('keeps any replicas that have not started moving when the drain is canceled', async () => {
+  test('if the drain is canceled, the broker keeps any replicas that have not started moving yet', async () => {
     await start({ 'gregor.balance.enable': 'false' })
     await drain(3)
     await cluster.time.until(() => moving() > 0)
@@ -259,7 +259,7 @@ test('the balancer waits for a manual move to finish and does not undo it', asyn
   for (const { partition } of moved) expect(partitions()[partition]!.replicas).toEqual(replicas)
 })
 
-test('if the target broker of a move dies, the move is canceled and the replica is placed elsewhere', async () => {
+test('if a replica is being moved to a broker that dies, the move is canceled and the replica is placed elsewhere', async () => {
   await start()
   await cluster.add(4)
   await cluster.add(5)

@@ -13,7 +13,10 @@ test.each([
   ['has lost a replica', false, [1], undefined],
   ['is moving', false, [1, 2], shrinking],
   ['was deleted', false, undefined, undefined]
-])('for a partition that %s, reports whether the planned move still applies (%s)', (_, applies, replicas, moving) => {
-  const image = { partition: () => replicas && (on(replicas) as PartitionImage), reassignment: () => moving }
-  expect(stillApplies(image, { partition: on([1, 2]) as BalancePartition })).toBe(applies)
-})
+])(
+  'checks whether a planned move still applies to a partition that %s (expected: %s)',
+  (_, applies, replicas, moving) => {
+    const image = { partition: () => replicas && (on(replicas) as PartitionImage), reassignment: () => moving }
+    expect(stillApplies(image, { partition: on([1, 2]) as BalancePartition })).toBe(applies)
+  }
+)

@@ -92,7 +92,7 @@ describe('DeleteAcls', () => {
     expect(controller.image.acls.size).toBe(4 - count)
   })
 
-  test('removes an ACL only once even if several filters match it (an unknown code is rejected)', () => {
+  test('removes an ACL only once even if several filters match it, and rejects a filter with an unknown operation code', () => {
     const controller = filled()
     const results = remove(controller, everything, everything, { ...everything, operation: 99 })
     expect(results.map(({ errorCode, matchingAcls }) => [errorCode, matchingAcls.length])).toEqual([

@@ -13,7 +13,10 @@ function cluster(): CoreHarness {
   return controller
 }
 
-/** Returns the error code for an ISR change from broker 1 that is valid except for `change`. */
+/**
+ * Returns the error code for an ISR change request from broker 1. The request starts out valid, and `change` overrides
+ * some of its fields.
+ */
 function outcome(controller: CoreHarness, change: Partial<IsrChange>, broker = 1): number {
   const { topicId, partition, leaderEpoch, partitionEpoch } = controller.partition('t')
   const members = [1, 2].map((id) => ({ brokerId: BrokerId(id), brokerEpoch: controller.epoch(id) }))
@@ -33,7 +36,7 @@ describe('an ISR change requested by the leader', () => {
     expect(controller.partition('t').partitionEpoch).toBe(2)
   })
 
-  test('elects a new leader if the leader removes itself after a disk failure, and the old leader becomes ineligible', () => {
+  test('if the leader removes itself after a disk failure, a new leader is elected and the old leader becomes ineligible', () => {
     const controller = new CoreHarness()
     controller.up(1, 2)
     controller.createTopic('t', [[1, 2]], { 'min.insync.replicas': '2' })
@@ -116,7 +119,7 @@ describe('withdrawing a damaged replica', () => {
     expect(controller.state('t')).toBe('leader 2 epoch 1 isr 2,3')
   })
 
-  test('leaves the partition waiting if the other eligible replicas are offline', () => {
+  test('leaves the partition waiting for a leader if the other eligible replicas are offline', () => {
     const controller = new CoreHarness()
     controller.up(1, 2)
     controller.createTopic('t', [[1, 2]], { 'min.insync.replicas': '2' })
@@ -147,7 +150,7 @@ describe('withdrawing a damaged replica', () => {
     expect(controller.state('t')).toBe('leader 2 epoch 1 isr 2')
   })
 
-  test('is rejected if the broker has no replica or sends the wrong epoch', () => {
+  test('is rejected if the broker has no replica of the partition, or if the request has the wrong leader epoch', () => {
     const controller = cluster()
     controller.up(4)
     expect(withdraw(controller, 4)).toBe(ErrorCode.INVALID_REQUEST)

@@ -11,7 +11,7 @@ function threeBrokers(configs: Readonly<Record<string, string>> = { 'min.insync.
 }
 
 describe('when a broker dies', () => {
-  test('the next in-sync replica takes over its leadership in a new epoch', () => {
+  test('the next in-sync replica takes over as leader in a new epoch', () => {
     const controller = threeBrokers()
     expect(controller.state('t')).toBe('leader 1 epoch 0 isr 1,2,3')
     controller.fence(1)
@@ -25,7 +25,7 @@ describe('when a broker dies', () => {
     expect(controller.partition('t').partitionEpoch).toBe(1)
   })
 
-  test('a replica stays eligible to lead if its removal leaves the ISR below min.insync.replicas', () => {
+  test('a replica stays eligible to lead if removing it from the ISR makes the ISR smaller than min.insync.replicas', () => {
     const controller = threeBrokers()
     controller.fence(3)
     controller.fence(2)
@@ -63,7 +63,7 @@ describe('when a broker dies', () => {
     expect(controller.state('t')).toBe('leader 2 epoch 1 isr 2,3')
   })
 
-  test('the controller does not fence brokers for heartbeats that it missed while it was paused', () => {
+  test('the controller does not fence brokers if it missed their heartbeats because the controller itself was paused', () => {
     const controller = threeBrokers()
     controller.pass(500)
     controller.nowMs += 60_000
@@ -145,7 +145,7 @@ describe('when a broker returns', () => {
     expect(controller.state('t')).toBe('leader 2 epoch 2 isr 2')
   })
 
-  test('after an unclean shutdown, the broker loses its eligibility to lead only for topics that acknowledge before flushing', () => {
+  test('after an unclean shutdown, the broker becomes ineligible to lead, but only for topics that acknowledge records before flushing them', () => {
     const controller = new CoreHarness()
     controller.up(1, 2)
     controller.createTopic('flushed', [[1, 2]], { 'min.insync.replicas': '2' })

@@ -30,7 +30,7 @@ test.each(['true', 'false'])(
   }
 )
 
-test('if all brokers of a partition start without their volumes, the partition waits for a volume that was in sync', () => {
+test('if all brokers that host a partition start without their volumes, the partition waits for the return of a volume that held an in-sync replica', () => {
   const harness = new CoreHarness()
   harness.up(1, 2, 3)
   harness.createTopic('orders', [[1, 2, 3]], { 'min.insync.replicas': '2' })
@@ -42,7 +42,7 @@ test('if all brokers of a partition start without their volumes, the partition w
   expect(harness.partition('orders').leader).toBe(2)
 })
 
-test('a replica on a returning volume is not elected if the partition has had another leader in the meantime', () => {
+test('a replica whose volume comes back is not elected leader if the partition has had another leader in the meantime', () => {
   const harness = new CoreHarness()
   harness.up(1, 2)
   harness.createTopic('orders', [[1, 2]], { 'min.insync.replicas': '2' })

@@ -75,7 +75,7 @@ describe('regardless of broker start order, the first leader of a partition migr
   })
 })
 
-test('a complete replica is elected if an operator stops waiting for the last leader of a migrated partition', () => {
+test('if an operator chooses not to wait for the last leader of a migrated partition, a replica that has all records is elected', () => {
   const harness = takenOver([2, 3])
   for (const id of [1, 3]) {
     harness.register(id, { kafkaRun: runOf(id) })
@@ -96,7 +96,7 @@ describe('a broker of a cluster migrated from Apache Kafka', () => {
     expect(harness.state('t')).toBe('leader -1 epoch 6 isr  elr 2 last 2')
   })
 
-  test('is treated like any other broker after its first registration, as is a new broker', () => {
+  test('is treated like any other broker after its first registration, and the same is true of a newly added broker', () => {
     const harness = takenOver([2])
     harness.register(2, { kafkaRun: runOf(2) })
     expect([harness.register(2), harness.register(4)]).toMatchObject([{ type: 'registered' }, { type: 'registered' }])
@@ -137,7 +137,7 @@ describe("the copy of Kafka's metadata that initializes the quorum", () => {
     ).toEqual({ type: 'newest', nodeId: 2 })
   })
 
-  test('is not chosen as long as any voter has no copy or has changed its directory', () => {
+  test('no copy is chosen while any voter lacks a copy or has changed its directory', () => {
     expect(choose([undefined, [5, 70], [5, 80]])).toMatchObject({
       type: 'wait',
       why: expect.stringContaining('from node 1.')
@@ -154,7 +154,7 @@ describe("the copy of Kafka's metadata that initializes the quorum", () => {
     ).toMatchObject({ type: 'wait' })
   })
 
-  test('is not needed in a new cluster, nor by a voter that fetches the metadata from the leader', () => {
+  test('is not needed in a new cluster, and is not needed by a voter that fetches the metadata from the leader', () => {
     expect(choose([])).toEqual({ type: 'none' })
     expect(choose([[5, 70]], { members: voters })).toEqual({ type: 'none' })
   })

@@ -34,7 +34,7 @@ function grow(controller: CoreHarness, count: number, brokerIds?: number[]): voi
 }
 
 describe('manual partition placement', () => {
-  test('pins partitions for a day if they are created with a manual assignment', () => {
+  test('partitions that are created with a manual assignment are pinned for a day', () => {
     const controller = start([1, 2].map((broker, partitionIndex) => ({ partitionIndex, brokerIds: [broker] })))
     grow(controller, 3)
     controller.nowMs += dayMs / 2

@@ -58,7 +58,7 @@ describe('quotas', () => {
     ])
   })
 
-  test('produce no records if they are unchanged or only validated', () => {
+  test('no metadata records are written if the quotas are unchanged or the request is validate-only', () => {
     const quotas = new Quotas()
     expect(quotas.alter([[alice, set('producer_byte_rate', 1000)]], true)).toEqual(['done'])
     expect(quotas.all).toEqual([])
@@ -140,7 +140,7 @@ describe('controller_mutation_rate', () => {
 
   const over = ErrorCode.THROTTLING_QUOTA_EXCEEDED
 
-  test("allows a burst of eleven seconds' worth of mutations plus one, and then throttles the client", () => {
+  test("allows a burst of eleven seconds' worth of mutations plus one more mutation, and then throttles the client", () => {
     const controller = new Controller()
     // The burst allowance covers 22 partitions. The remaining 8 partitions result in 4 seconds of throttling.
     expect(controller.create(7, topicOf('a', 20), topicOf('b', 10), topicOf('c', 1))).toEqual([[0, 0, over], 4000])

@@ -70,7 +70,7 @@ describe('a reassignment', () => {
     expect(controller.index).toBe(index)
   })
 
-  test('completes as soon as all remaining replicas are in sync if it lowers the replication factor', () => {
+  test('a reassignment that lowers the replication factor completes as soon as all remaining replicas are in sync', () => {
     const controller = cluster()
     controller.wishIsr('t', [1, 2])
     move(controller, [1, 3])
@@ -91,7 +91,7 @@ describe('a reassignment', () => {
     expect(state(controller)).toBe('replicas 4,2,3; leader 4 epoch 1 isr 4,2')
   })
 
-  test('stops waiting for more in-sync replicas and completes once min.insync.replicas is lowered', () => {
+  test('completes without waiting for more in-sync replicas once min.insync.replicas is lowered', () => {
     const controller = cluster([1, 2, 3], { 'min.insync.replicas': '2' })
     controller.wishIsr('t', [1])
     move(controller, [4, 2, 3])
@@ -108,7 +108,8 @@ describe('a reassignment', () => {
     move(controller, [1, 2, 3])
     controller.wishIsr('t', [1, 2])
     controller.fence(2)
-    // If the minimum ISR were 2, broker 2 would be considered complete, although broker 1 kept committing without it.
+    // If the minimum ISR were 2, broker 2 would be assumed to have all committed records, even though broker 1 kept
+    // committing records without it.
     expect(state(controller)).toBe('replicas 1,2,3 from 1 to 1,2,3; leader 1 epoch 0 isr 1')
   })
 })
@@ -137,7 +138,7 @@ describe('changing the target of a reassignment', () => {
     expect(move(controller, null).code).toBe(ErrorCode.NO_REASSIGNMENT_IN_PROGRESS)
   })
 
-  test('a complete eligible replica is elected if a cancellation leaves no in-sync replica', () => {
+  test('if a cancellation leaves no in-sync replica, an eligible replica with a complete log is elected', () => {
     const controller = cluster([1, 2], { 'min.insync.replicas': '2' })
     move(controller, [4, 5])
     controller.wishIsr('t', [1, 4])
@@ -168,7 +169,7 @@ describe('changing the target of a reassignment', () => {
 })
 
 describe('a reassignment whose replica list stays the same', () => {
-  test('is updated if the new target contains the same brokers', () => {
+  test('is still updated if it gets a new target that leaves the replica list unchanged', () => {
     const controller = cluster()
     move(controller, [4])
     expect(move(controller, [4, 1])).toEqual(done)
@@ -177,7 +178,7 @@ describe('a reassignment whose replica list stays the same', () => {
     expect(controller.partition('t').partitionEpoch).toBe(2)
   })
 
-  test('is updated when it completes after waiting only for min.insync.replicas', () => {
+  test('is updated when it completes, even if min.insync.replicas was the only thing holding it up', () => {
     const controller = cluster([1, 2], { 'min.insync.replicas': '3' })
     move(controller, [1, 2, 3])
     controller.fence(2)
@@ -241,7 +242,7 @@ describe('an invalid reassignment request', () => {
     expect(controller.index).toBe(index)
   })
 
-  test('is rejected if it changes the replication factor although the client does not allow that', () => {
+  test('is rejected if it would change the replication factor and the client has disallowed such changes', () => {
     const controller = cluster()
     expect(move(controller, [1, 2], { factor: false }).code).toBe(ErrorCode.INVALID_REPLICATION_FACTOR)
     expect(move(controller, [1, 2, 4], { factor: false })).toEqual(done)

@@ -133,7 +133,7 @@ describe('gregor.version 3', () => {
   })
 })
 
-test('the controller remembers that tiering was disabled for as long as a partition has no leader', () => {
+test('as long as a partition has no leader, the controller remembers that tiering was disabled', () => {
   const { controller, state, step } = withTopic()
   controller.fence(1)
   controller.fence(2)
@@ -179,7 +179,7 @@ describe('a deleted tiered topic', () => {
     expect(leftoverOf(controller.image, topicId)).toMatchObject({ state: 'kept', epoch: 50 })
   })
 
-  test('does not replace a newer topic with the same name', () => {
+  test('cannot be restored if a newer topic has the same name', () => {
     const { controller, restore, state } = deleted()
     controller.createTopic('t', [[1]])
     expect([restore(), state()]).toEqual([expect.stringMatching('Another topic has the name t'), 'kept'])

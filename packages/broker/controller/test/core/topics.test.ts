@@ -232,7 +232,7 @@ describe('DeleteTopics', () => {
   })
 })
 
-test('reports a duplicate topic even if an earlier slice has deleted it', () => {
+test('reports a duplicate topic even if the topic was deleted in an earlier slice of the request', () => {
   const controller = cluster()
   const names = Array.from({ length: 200 }, (_, index) => `many-${index}`)
   create(controller, ...names.map((name) => ({ name })))

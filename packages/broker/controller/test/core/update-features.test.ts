@@ -76,7 +76,7 @@ describe('UpdateFeatures', () => {
     expect(response.errorMessage).toContain(problem)
   })
 
-  test('the error lists the unsupported features of a Kafka release and explains how to upgrade the others', () => {
+  test('if a Kafka release includes unsupported features, the error lists them and explains how to upgrade the remaining features', () => {
     const controller = new CoreHarness()
     const release = update(
       controller,

@@ -116,7 +116,7 @@ describe('users', () => {
     expect(users.alter([upsertion('alice')], [{ name: 'alice', mechanism: 2 }])).toEqual(twice)
   })
 
-  test('are stored in a form that older versions preserve in snapshots', () => {
+  test('are stored in a format that older versions preserve when they write snapshots', () => {
     const users = new Users()
     users.alter([upsertion('alice')])
     const { image } = users.controller

@@ -99,7 +99,7 @@ describe('the metadata log on disk', () => {
     expect(await read()).toEqual({ ...origin, joining: false })
   })
 
-  test('has no origin in an unused directory', async () => {
+  test('has no origin if the directory has never been used', async () => {
     const storage = open()
     expect((await storage.load()).origin).toBeUndefined()
     await storage.close()
@@ -121,7 +121,7 @@ describe('the metadata log on disk', () => {
     expect({ ...stored.snapshot, data: String(stored.snapshot?.data) }).toEqual({ ...snapshot(2), data: 'state at 2' })
   })
 
-  test('replaces all entries from the index of a new entry onward', async () => {
+  test('writing an entry at an existing index replaces the entry at that index and all later entries', async () => {
     const found = await after(async (storage) => {
       await storage.write({ ...nothing, entries: [entry(2), entry(3), entry(4)], hardState: state(1, 2) })
       await storage.write({ ...nothing, entries: [entry(3, 2)], hardState: state(2, 2) })
@@ -129,7 +129,7 @@ describe('the metadata log on disk', () => {
     expect(found).toBe('term 2 commit 2 snapshot undefined entries 2:1 3:2')
   })
 
-  test('replaces entries even if they were appended in the same write', async () => {
+  test('replaces entries even if the old entries and their replacements are part of the same write', async () => {
     const entries = [entry(2), entry(3), entry(4), entry(3, 2)]
     const found = await after((storage) => storage.write({ ...nothing, entries, hardState: state(2, 2) }))
     expect(found).toBe('term 2 commit 2 snapshot undefined entries 2:1 3:2')
@@ -153,7 +153,7 @@ describe('the metadata log on disk', () => {
     expect(found).toBe('term 1 commit 5 snapshot 5 entries 4:1 5:1 6:1')
   })
 
-  test('keeps what a process wrote before it was killed', async () => {
+  test('retains everything that a process wrote before being killed', async () => {
     const storage = open()
     await storage.load()
     await storage.write({ ...nothing, origin })
@@ -198,7 +198,7 @@ describe('an unusable metadata log', () => {
     expect(await problem({ nodeId: 2 })).toMatch(/belongs to node 1, but node.id is 2/)
   })
 
-  test('causes a clear startup error and is left unchanged if it belongs to another directory', async () => {
+  test('is left unchanged and causes a clear error at startup if the log belongs to another directory', async () => {
     await filled()
     expect(await problem({ directoryId: 'folder-2' })).toMatch(
       /belongs to directory folder-1, but .* folder-2: restore/
@@ -213,7 +213,7 @@ describe('an unusable metadata log', () => {
     )
   })
 
-  test('causes a clear startup error and is left unchanged if another process is using it', async () => {
+  test('if another process is using the log, startup fails with a clear error and the log is left unchanged', async () => {
     const first = open()
     await first.load()
     const second = open()
@@ -234,13 +234,13 @@ describe('a lost metadata log', () => {
     return `${lost?.reason}; ${lost?.remedy}`
   }
 
-  test('is detected if the log is missing', async () => {
+  test('a missing metadata log is detected as lost', async () => {
     expect(await loss({ expectExisting: true })).toMatch(
       /is missing, although node 1 was already a member.*restore .* from a backup$/
     )
   })
 
-  test('is detected if it has a flipped bit', async () => {
+  test('a metadata log with a flipped bit is detected as lost', async () => {
     await filled()
     await spoil(async (db) => {
       const key = 'entry/00000000000003'
@@ -257,14 +257,14 @@ describe('a lost metadata log', () => {
     ['origin', /the origin record of the metadata log is missing/],
     ['format', /the origin record of the metadata log is missing/],
     ['state', /the stored vote is missing from the metadata log/]
-  ])('is detected if it has no %s', async (key, reason) => {
+  ])('is detected if the key %s is missing', async (key, reason) => {
     await filled()
     await spoil((db) => db.del(key))
     expect(await loss({ sealed: false })).toMatch(reason)
     expect(await loss()).toMatch(/is missing data that was written to it/)
   })
 
-  test('is detected if its files are no longer a database', async () => {
+  test('is detected if its files no longer form a valid database', async () => {
     await filled()
     for (const name of await readdir(directory)) {
       if (name.startsWith('MANIFEST')) await writeFile(join(directory, name), 'nonsense')
@@ -272,7 +272,7 @@ describe('a lost metadata log', () => {
     expect(await loss()).toMatch(/restore .* from a backup/)
   })
 
-  test('is detected if an old copy was restored', async () => {
+  test('is detected when the log has been replaced with an old copy', async () => {
     await filled()
     await cp(directory, join(root, 'copy'), { recursive: true })
     await after((storage) => storage.write({ ...nothing, entries: [entry(5)] }))

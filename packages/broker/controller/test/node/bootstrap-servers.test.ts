@@ -4,7 +4,7 @@ import { TestCluster } from '../support/test-cluster.ts'
 let cluster: TestCluster
 afterEach(() => cluster.stop())
 
-/** Starts new nodes whose configs list no voters, only the given bootstrap servers. */
+/** Starts new nodes. Their configs list the given bootstrap servers but no voters. */
 async function startWith(servers: Readonly<Record<number, readonly number[]>>, order = [1, 2, 3]): Promise<void> {
   cluster = new TestCluster()
   for (const [id, ids] of Object.entries(servers)) cluster.bootstrap.set(Number(id), ids)
@@ -14,7 +14,7 @@ async function startWith(servers: Readonly<Record<number, readonly number[]>>, o
   }
 }
 
-test('new nodes form a quorum with their bootstrap servers, in any start order', async () => {
+test('new nodes use their bootstrap servers to form a quorum, regardless of the order in which they start', async () => {
   await startWith({ 1: [1, 2, 3], 2: [3, 2, 1], 3: [2, 3, 1] }, [3, 1, 2])
   await cluster.untilReady()
   expect(cluster.voterIds()).toEqual([1, 2, 3])

@@ -49,7 +49,7 @@ describe('a broker that was reported as unreachable', () => {
     expect(scene.result).toBe('gone')
   })
 
-  test('is reported as silent if it does not respond within 600 ms', async () => {
+  test('is considered silent if it does not respond within 600 ms', async () => {
     const scene = new Scene(Infinity)
     scene.ask()
     await scene.time.pass(599)
@@ -58,7 +58,7 @@ describe('a broker that was reported as unreachable', () => {
     expect(scene.result).toBe('silent')
   })
 
-  test('gets more time to respond if it is known to be slow or turns out to be slow during the probe', async () => {
+  test('gets more time to respond if it is already known to be slow, or if the probe shows that it is slow', async () => {
     const scene = new Scene(Infinity)
     const { detector, time } = scene
     scene.ask()

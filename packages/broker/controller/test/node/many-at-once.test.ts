@@ -8,8 +8,8 @@ let cluster: TestCluster
 afterEach(() => cluster.stop())
 
 /**
- * Sends a request to create hundreds of topics through a broker that is not the active controller. Waits until some of
- * the topics exist.
+ * Sends a request that creates hundreds of topics. The request goes through a broker that is not the active controller.
+ * Waits until some of the topics exist.
  */
 async function halfDone(): Promise<{ readonly via: number; readonly answer: Promise<CreateTopicsResponse> }> {
   cluster = new TestCluster()
@@ -41,7 +41,7 @@ test('a request for hundreds of topics does not delay a request for a single top
   expect(image.topics.size).toBe(TOPICS + 1)
 })
 
-test('if a new controller finishes a request, it reports success for the topics created before the failover', async () => {
+test('if a new controller finishes a request, it reports success for the topics that were created before the failover', async () => {
   const { via, answer } = await halfDone()
   const { image } = cluster.node(via)
   const before = new Map([...image.topics.values()].map(({ name, id }) => [name, id]))
@@ -56,7 +56,7 @@ test('if a new controller finishes a request, it reports success for the topics 
   expect(topics[0]).toMatchObject({ numPartitions: 1, replicationFactor: 3, configs: topics.at(-1)!.configs })
 })
 
-test('a broker that missed hundreds of topics applies them over several event-loop iterations', async () => {
+test('a broker that missed the metadata changes for hundreds of topics applies those changes over several event-loop iterations', async () => {
   const { via, answer } = await halfDone()
   const late = cluster.ids.find((id) => id !== via && id !== cluster.activeId)!
   cluster.network.isolate(late)

@@ -17,8 +17,8 @@ function isCurrent(cluster: TestCluster, id: number): boolean {
 
 /**
  * Whether the node's disk may be wiped. Wiping is safe if the node does not vote. It is also safe if every voter still
- * has its disk and enough voters would remain after any pending removal. The other configured voters must still have
- * their disks too. Otherwise they could bootstrap a new quorum.
+ * has its disk, provided that enough voters would remain after any pending removal. The other configured voters must
+ * still have their disks too, because otherwise they could bootstrap a new quorum.
  */
 function mayLose(cluster: TestCluster, id: number): boolean {
   if (cluster.active === undefined) return false
@@ -82,7 +82,10 @@ async function live(cluster: TestCluster, seed: number): Promise<string[]> {
   return acknowledged
 }
 
-/** Whether all nodes have applied the same entries, are members with their current disks, and have the right roles. */
+/**
+ * Whether the quorum has settled. All nodes must have applied the same entries. Each node must also be registered as a
+ * member with the disk that it currently uses, and must have the right role.
+ */
 function atRest(cluster: TestCluster): boolean {
   const { active } = cluster
   if (active === undefined) return false

@@ -34,7 +34,7 @@ function directories(ids: readonly number[] = cluster.ids): string {
   return ids.map((id) => `${id} ${cluster.directoryIds.get(id)}`).join(', ')
 }
 
-/** Waits until the nodes are voters with their current directories and each node knows that it is a voter. */
+/** Waits until each node is registered as a voter under its current directory id and knows that it is a voter. */
 async function untilVoters(ids: readonly number[]): Promise<void> {
   await cluster.time.until(() =>
     ids.every((id) => {
@@ -139,12 +139,12 @@ describe('a voter with a wiped disk (B6)', () => {
     expect((await cluster.createTopic(wiped, 'after')).topics[0]!.errorCode).toBe(0)
     await cluster.untilReady()
     expect(names(wiped)).toEqual(['after', 'before', 'while-away'])
-    // The wiped node's vote counts again, so one of the other voters can be killed.
+    // The wiped node counts as a voter again, so one of the other voters can be killed.
     await cluster.kill(others(wiped)[0]!)
     await cluster.time.until(() => cluster.active !== undefined)
   })
 
-  test('is readmitted by the new leader if it was the previous leader', async () => {
+  test('is readmitted by the new leader even if the wiped voter was the previous leader', async () => {
     await started()
     const wiped = cluster.activeId
     await cluster.kill(wiped)
@@ -156,7 +156,7 @@ describe('a voter with a wiped disk (B6)', () => {
     await untilVoters([1, 2, 3])
   })
 
-  test('cannot help an isolated former leader commit entries that the other voters never see', async () => {
+  test('cannot help an isolated former leader to commit entries that never reach the other voters', async () => {
     await started()
     const [old, wiped, other] = [cluster.activeId, ...others(cluster.activeId)] as [number, number, number]
     cluster.network.isolate(old)
@@ -354,7 +354,8 @@ describe('when voters are added and removed at run time', () => {
     for (const id of [1, 2, 3]) await cluster.kill(id)
     cluster.ids = [4, 5, 6]
     await cluster.time.until(() => cluster.active !== undefined)
-    // The new nodes are configured only with nodes that no longer exist, so they find each other through the metadata.
+    // The configs of the new nodes list only nodes that no longer exist, so the new nodes find each other through the
+    // metadata.
     for (const id of [4, 5, 6]) await cluster.kill(id)
     await cluster.start(4, 5, 6)
     await cluster.untilReady()
@@ -436,7 +437,7 @@ describe('a disk that returns after the node has voted with another disk', () =>
     }
   }
 
-  test('is admitted again, and votes under its own directory id', async () => {
+  test('is admitted again, and the node votes with the directory id of that disk', async () => {
     await started()
     const putBack = await startWithoutVolume(3)
     await cluster.createTopic(1, 'meanwhile')
@@ -445,7 +446,7 @@ describe('a disk that returns after the node has voted with another disk', () =>
     expect(names(3)).toEqual(['meanwhile'])
   })
 
-  test('does not help elect a leader that lacks entries that the node acknowledged with the other disk', async () => {
+  test('does not help elect a leader that is missing entries acknowledged while the node was using the other disk', async () => {
     await started()
     const putBack = await startWithoutVolume(3)
     const leader = cluster.activeId

@@ -8,8 +8,8 @@ import { TestCluster } from '../support/test-cluster.ts'
 const stepCount = 30
 
 /**
- * Stores the result of each metadata log entry on the first node that applies it. All other nodes must get the same
- * result (R5).
+ * Stores the result that each metadata log entry had on the first node that applied it. All other nodes must get the
+ * same result (R5).
  */
 class History {
   readonly #deltas = new Map<number, string>()
@@ -25,7 +25,10 @@ class History {
   }
 }
 
-/** Returns the number of nodes that are not voters with their current disks. */
+/**
+ * Returns the number of nodes that either are not voters or are registered as voters with a disk other than their
+ * current one.
+ */
 function strangers(cluster: TestCluster): number {
   const { active } = cluster
   const voters = active?.quorumStatus?.confState.voters ?? []
@@ -91,7 +94,7 @@ function atRest(cluster: TestCluster, wipes: boolean): boolean {
   const { active } = cluster
   if (active === undefined) return false
   const { brokers, topics, appliedIndex } = active.image
-  // Replicas never catch up in this test, so a partition may lose the disk of its last in-sync replica.
+  // Replicas never catch up in this test, so the disk that is lost may belong to a partition's last in-sync replica.
   const led =
     wipes ||
     [...topics.values()].every(({ partitions }) =>

@@ -46,7 +46,7 @@ describe('three nodes', () => {
     expect(topics()).toEqual(everywhere(['topic-1', 'topic-2', 'topic-3']))
   })
 
-  test('each receive the deltas for the partitions that they lead', async () => {
+  test('each node receives the deltas for the partitions that it leads', async () => {
     await started()
     const led = new Map(cluster.ids.map((id) => [id, 0]))
     for (const [id, node] of cluster.nodes) {
@@ -101,7 +101,8 @@ describe('when the active controller fails', () => {
     const others = cluster.ids.filter((id) => id !== frozen).map((id) => cluster.node(id))
     const atMs = cluster.time.monotonicMs()
     cluster.network.isolate(frozen)
-    // The replication streams would report the controller's node as down, because they receive nothing from it.
+    // At this point, the replication streams would report the controller's node as down, because they have stopped
+    // receiving anything from that node.
     await cluster.time.pass(700)
     const replies = others.map((node) => node.client.reportPeerDown(BrokerId(frozen)))
     await cluster.time.until(() => others.some(({ isActive }) => isActive))
@@ -111,7 +112,7 @@ describe('when the active controller fails', () => {
     expect(await Promise.all(replies)).toEqual([false, false])
   })
 
-  test('a healthy controller stays active even if a broken stream makes a node report it as down', async () => {
+  test('a healthy controller stays active even if a node reports that the controller is down because a stream broke', async () => {
     await started()
     const { activeId } = cluster
     const { term } = cluster.active!.quorumStatus!
@@ -218,7 +219,7 @@ describe('a node that is cut off', () => {
 })
 
 describe('when nodes stop and start', () => {
-  test('a controlled shutdown lets a broker stop only after it has given up all leaderships', async () => {
+  test('during a controlled shutdown, a broker may stop only after it has given up leadership of all its partitions', async () => {
     await started()
     await cluster.createTopic(1, 'topic')
     const leaving = cluster.ids.find((id) => id !== cluster.activeId)!

@@ -40,7 +40,7 @@ async function loseDisks(...ids: number[]): Promise<void> {
   await cluster.start(...ids)
 }
 
-test('recovery is refused while the other voters have a leader', async () => {
+test('recovery is rejected while the other voters have a leader', async () => {
   await cluster.kill(1)
   await cluster.untilReady()
   expect(await plan(1)).toMatch(/^the quorum is working/)
@@ -53,8 +53,8 @@ test('recovery warns the operator if the unresponsive voters might still form a 
   expect(await plan(1)).toMatchObject({ mayBeNeedless: true, nodes: [{ metadata: 'unknown' }, { metadata: 'lost' }] })
 })
 
-test('recovery lists the partitions whose surviving replica was out of sync, and it makes that replica the leader', async () => {
-  // Node 1 restarts without its broker, so that it learns that the broker is fenced and out of sync.
+test('if the surviving replica of a partition was out of sync, recovery lists the partition and makes that replica the leader', async () => {
+  // Node 1 restarts as a controller only. This lets it learn that its own broker is fenced and out of sync.
   await cluster.kill(1)
   cluster.controllersOnly.add(1)
   await cluster.start(1)

@@ -54,7 +54,7 @@ test('if one address fails, the other addresses are tried in turn', () => {
   expect(tried).toEqual(['recorded', 'told', 'config', 'recorded'])
 })
 
-test('a node with one address is retried on the same connection', () => {
+test('if a node has only one address, a retry uses the same connection', () => {
   const { book } = setUp()
   const connection = book.connection(two)
   book.failed(two)

@@ -69,7 +69,10 @@ describe('a snapshot over gRPC', () => {
     for (const cleanup of cleanups.splice(0).toReversed()) await cleanup()
   })
 
-  /** Starts member 2 behind a server, and returns its recorded events. */
+  /**
+   * Starts member 2 with a server that accepts its connections, and returns the events that are recorded for that
+   * member.
+   */
   async function receiver(): Promise<{ readonly told: Told; readonly port: number; readonly server: PeerServer }> {
     const identity = { nodeId: 2, incarnationId: 'two', clusterId: () => '' }
     const server = createPeerServer({ host: '127.0.0.1', port: 0, identity, logger: silentLogger, metrics: noMetrics })
@@ -196,7 +199,9 @@ class PlayedPeer {
     return stream
   }
 
-  /** Returns the stream of the latest snapshot. The first stream carries all other messages. */
+  /**
+   * Sends a snapshot and returns the stream that was opened for it. All other messages are sent on the first stream.
+   */
   sendSnapshot(message: SnapshotMessage): PlayedStream {
     expect(this.transport.send(2, [message])).toBe(true)
     return this.dialled.at(-1)!
@@ -249,7 +254,7 @@ describe('the sender of a snapshot', () => {
     expect(peer.told.snapshotEnds).toEqual([false])
   })
 
-  test('abandons a snapshot when a newer one is sent, and it reports only the result of the newer one', () => {
+  test('abandons a snapshot when a newer one is sent, and reports the result only for the newer one', () => {
     const peer = new PlayedPeer()
     const first = peer.sendSnapshot(snapshotOf(10, 9))
     const second = peer.sendSnapshot(snapshotOf(10, 12))
@@ -271,7 +276,7 @@ describe('the sender of a snapshot', () => {
 })
 
 describe('the receiver of a snapshot', () => {
-  test('delivers the snapshot after the last chunk, and confirms it', () => {
+  test('delivers and acknowledges the snapshot once the last chunk has arrived', () => {
     const peer = new PlayedPeer()
     const stream = peer.accept()
     const pieces = piecesOf(fromPeer, 4)

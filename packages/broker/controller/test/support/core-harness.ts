@@ -108,7 +108,7 @@ export class CoreHarness {
     return found
   }
 
-  /** Sends a request for this ISR on behalf of the leader, using each member's current incarnation. */
+  /** Acts as the leader and proposes the given ISR, using each member's current incarnation. */
   wishIsr(topic: string, isr: number[], index = 0): number {
     const { topicId, partition, leader, leaderEpoch, partitionEpoch } = this.partition(topic, index)
     const members = isr.map((id) => ({ brokerId: BrokerId(id), brokerEpoch: this.epoch(id) }))

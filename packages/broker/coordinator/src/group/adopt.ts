@@ -1,5 +1,5 @@
 // Takes over group state that Kafka wrote to another partition. This code runs in the partition where the group
-// belongs. Any state that this partition already has is newer and takes precedence.
+// belongs. If this partition already has state for the group, that state is newer and takes precedence.
 import { type Adoption, COPIED, type Misplaced } from '../relocation/inputs.ts'
 import { committedResponse, type RequestId } from '../runtime/core.ts'
 import { union } from './consumer/assignment.ts'
@@ -64,11 +64,14 @@ function isOffsetMissing({ context, superseded }: Adopting, { key, value }: Offs
   if (superseded.hasOffset(key, view) || context.cluster.topics.byName(key.topic) === undefined) return false
   const { offsets } = context.state
   const own = view === 'newest' ? offsets.get(key) : offsets.committed(key)
-  // An older offset in this partition was copied while a transaction from before the migration was still open.
+  // If this partition has an older offset, that offset was copied while a pre-migration transaction was still open.
   return own === undefined || own.commitTimestampMs < value!.commitTimestampMs
 }
 
-/** Adds a topic only if it has never had state in this partition, because re-adding a topic resets its progress. */
+/**
+ * Adds a topic only if this partition has never held state for that topic, because re-adding a topic resets its
+ * progress.
+ */
 function missingShareStates(
   { context: { state, cluster }, superseded }: Adopting,
   { group, value }: Extract<GroupRecord, { readonly type: 'share-states' }>,

@@ -13,7 +13,10 @@ const MINUTE_MS = 60_000
 /** Returns the start of an offset's retention period, or undefined if the offset currently cannot expire. */
 type RetentionStart = (topic: string, offset: CommittedOffset) => number | undefined
 
-/** Deletes expired offsets (KIP-211), and groups that have neither members nor offsets. Share groups are kept. */
+/**
+ * Deletes expired offsets (KIP-211). Also deletes groups that have neither members nor offsets, except for share
+ * groups.
+ */
 export function sweep(context: GroupContext): void {
   context.setTimer(context.settings['offsets.retention.check.interval.ms'], { type: 'sweep-timer' })
   for (const groupId of groupIds(context.state)) {
@@ -66,10 +69,10 @@ function expiredOffsets(
 }
 
 /**
- * If the group has members, an offset expires only if no member subscribes to its topic, and retention starts at the
- * commit time. If the group is empty, all offsets expire, and retention starts when the group became empty. If the
- * group never had members, retention starts at the commit time. Consumer groups (KIP-848) are always treated as having
- * members.
+ * If the group has members, an offset expires only if no member subscribes to its topic. Its retention period starts at
+ * the commit time. If the group is empty, all offsets expire, and the retention period is measured from the time when
+ * the group became empty. If the group never had members, the retention period starts at the commit time. Consumer
+ * groups (KIP-848) are always treated as having members.
  */
 function retentionStart(context: GroupContext, groupId: string): RetentionStart {
   const sinceCommit: RetentionStart = (_topic, { commitTimestampMs }) => commitTimestampMs

@@ -16,11 +16,14 @@ import type { Superseded } from './superseded.ts'
 export interface GroupsState {
   /** Hard state: the latest record of each classic group. */
   readonly groupMetadata: VersionedMap<string, GroupMetadataValue>
-  /** Hard state: the consumer groups (KIP-848). No group id is both a classic group and a consumer group. */
+  /**
+   * Hard state: the consumer groups (KIP-848). A group id never belongs to a classic group and a consumer group at the
+   * same time.
+   */
   readonly consumerGroups: GroupStore<ConsumerRecord, ConsumerGroup>
   /** Hard state: the share groups (KIP-932). They have no committed offsets. No other group can have the same id. */
   readonly shareGroups: GroupStore<ShareRecord, ShareGroup>
-  /** Hard state: the latest record of each offset. */
+  /** Hard state: the latest record for each committed offset. */
   readonly offsets: OffsetStore
   /** Hard state: offsets of open transactions. */
   readonly pendingOffsets: PendingOffsets
@@ -28,7 +31,7 @@ export interface GroupsState {
   readonly classicGroups: Map<string, ClassicGroup>
   readonly consumerSoftState: Map<string, ConsumerSoftState>
   readonly shareSoftState: Map<string, ShareSoftState>
-  /** Soft state: the events since this coordinator was loaded. */
+  /** The events that have occurred since this coordinator was loaded. This is soft state. */
   readonly history: GroupHistories
   /** The wall-clock time at which this coordinator was loaded. */
   loadedAtMs: number

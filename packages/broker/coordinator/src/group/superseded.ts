@@ -7,7 +7,10 @@ import { topicsWithState } from './share/state-partitions.ts'
 /** Selects either all records or only the committed ones. */
 export type View = 'newest' | 'committed'
 
-/** Tracks deleted and replaced keys, so that older state from another partition cannot undo those changes. */
+/**
+ * Tracks which keys have been deleted or replaced, so that older state from another partition cannot undo those
+ * changes.
+ */
 export class Superseded {
   readonly #facts: VersionedMap<string, true>
   readonly #offsets: OffsetStore
@@ -31,8 +34,9 @@ export class Superseded {
       this.#add(offsetFact(record.key))
     } else if (record.type === 'share-group') this.#add(`group ${record.group}`)
     else if (record.type === 'group' || record.type === 'consumer-group') {
-      // If a group tombstone has no offset tombstones, the group either changed type or expired before it committed any
-      // offsets. In both cases, the offsets that Kafka stored for the group may still be needed.
+      // If a group's tombstone is not accompanied by offset tombstones, then either the group changed type, or it
+      // expired before committing any offsets. In both cases, the offsets that Kafka stored for the group may still be
+      // needed.
       const isDeletion = this.#deletingGroup === record.group && !this.#offsets.hasAny(record.group)
       this.#add(`${isDeletion ? 'group' : 'record'} ${record.group}`)
     }

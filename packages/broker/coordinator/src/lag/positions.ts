@@ -11,7 +11,7 @@ export interface GroupPositions {
   readonly read: () => readonly CommittedPosition[] | Promise<readonly CommittedPosition[]>
 }
 
-/** Returns this coordinator's groups that have offsets, sorted with non-empty groups first and then by name. */
+/** Returns this coordinator's groups that have offsets. Non-empty groups come first, and ties are broken by name. */
 export function positionsOf(runtime: GroupRuntime, ports: ShareOffsetPorts): readonly GroupPositions[] {
   const found: (GroupPositions & { readonly hasMembers: boolean })[] = []
   for (const shard of runtime.shards()) {

@@ -25,7 +25,10 @@ interface Start extends StateSummary {
 
 const UNKNOWN = -1
 
-/** Builds a group's topic list for DescribeShareGroupOffsets (key 90). The `initialized` partitions have state. */
+/**
+ * Builds a group's topic list for DescribeShareGroupOffsets (key 90). `initialized` lists the partitions for which the
+ * group has state.
+ */
 export async function describeShareOffsets(
   ports: ShareOffsetPorts,
   { groupId, topics: named }: DescribeShareGroupOffsetsRequestGroup,

@@ -9,7 +9,8 @@ export interface MarkerPorts {
    * Returns a partition's leader, 'none' if it currently has no leader, or 'gone' if it was deleted.
    *
    * A partition that is missing from the metadata must have been deleted. A coordinator adds only partitions that it
-   * knows about. Its successor knows them too, because their creation precedes the leader change in the metadata log.
+   * knows about. The next coordinator knows about those partitions too, because the metadata log records their creation
+   * before the leader change.
    */
   leaderOf(topic: string, partition: number): number | 'none' | 'gone'
   /** Sends a request to a broker, which may be this one. Rejects if there is no response. */

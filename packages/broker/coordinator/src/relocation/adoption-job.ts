@@ -8,7 +8,10 @@ const RETRY_MS_MIN = 20
 /** The maximum backoff when requests are waiting for the result. */
 const URGENT_RETRY_MS_MAX = 500
 const RETRY_MS_MAX = 10_000
-/** How long requests wait for the source partition to respond. After that, they proceed without its state. */
+/**
+ * How long requests wait for the source partition to respond. After that, the requests proceed without that partition's
+ * state.
+ */
 const LOADING_MS_MAX = 30_000
 /** A warning is logged after this many failed attempts. That takes about two minutes. */
 const ATTEMPTS_BEFORE_WARNING = 70
@@ -30,12 +33,18 @@ type Entry = MisplacedStateResponse['entries'][number]
 export class AdoptionJob<Record> {
   readonly #options: AdoptionJobOptions<Record>
   #isStopped = false
-  /** Set while the source partition has no leader or some brokers need an upgrade. Cleared by a metadata update. */
+  /**
+   * Set while the source partition has no leader, or while some brokers still need to be upgraded. Cleared by a
+   * metadata update.
+   */
   #blocked: 'offline' | 'earlier version' | undefined
   #timer: Timer | undefined
   #retryMs = RETRY_MS_MIN
   #failureCount = 0
-  /** The time at which requests stop waiting, or undefined if they do not wait. Set only on migrated brokers. */
+  /**
+   * The deadline for requests that are waiting for state to load, or undefined if requests do not have to wait. It is
+   * set only on migrated brokers.
+   */
   #loadingUntilMs: number | undefined
   #awaited: ReadonlySet<string> = new Set()
   #releases: readonly Release[] = []

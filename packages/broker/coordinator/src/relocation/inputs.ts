@@ -1,6 +1,6 @@
 import type { RequestId } from '../runtime/core.ts'
 
-/** A key's state that Kafka stored in a different partition from the one where this cluster expects it. */
+/** The state of a key, which Kafka stored in one partition but this cluster expects to find in another. */
 export interface Misplaced<Record> {
   readonly key: string
   /** The records that recreate the committed state in the correct partition. */
@@ -41,9 +41,14 @@ export type RelocationInput<Record> =
   /** All misplaced state has been copied, so the core can stop tracking deletions. */
   | { readonly type: 'relocation-done' }
 
-/** The options for a core that may hold misplaced state or take it over from another partition. */
+/**
+ * The options for a core that may hold misplaced state, or that may take over misplaced state from another partition.
+ */
 export interface RelocationCoreOptions {
-  /** If true, the core remembers its partition's tombstones, so that relocated state does not undo a deletion. */
+  /**
+   * If true, the core remembers its partition's tombstones. This prevents relocated state from restoring something that
+   * was deleted.
+   */
   readonly mayAdopt?: boolean
 }
 

@@ -9,11 +9,11 @@ import type { MisplacedStateRequest, MisplacedStateResponse } from './ports.ts'
 const RESPONSE_BYTES_MAX = 4 * 1024 * 1024
 
 /**
- * Repairs a cluster that was migrated from Kafka at `gregor.coordinator.version` 0. In such a cluster, about half of
- * Kafka's keys are stored in the wrong partition, where requests never look for them. Each partition copies its keys
- * from the partition where Kafka stored them (the source). The source then deletes them. Every step is idempotent, so
- * progress is not stored. If the cluster was never migrated, the source has no such keys, and a single request is
- * enough.
+ * Repairs a cluster that was migrated from Kafka while `gregor.coordinator.version` was 0. In such a cluster, about
+ * half of the keys that Kafka wrote are in the wrong partition, where requests never look for them. Each partition
+ * copies its keys from the partition in which Kafka stored them (the source). The source then deletes them. Every step
+ * is idempotent, so progress is not stored. If the cluster was never migrated, the source has no such keys, and a
+ * single request is enough.
  */
 export class Relocation<Record> {
   readonly #options: RelocationOptions<Record>
@@ -69,12 +69,17 @@ export class Relocation<Record> {
     return [...this.#jobs.values()].some((job) => job.isLoading)
   }
 
-  /** Whether requests for a key must wait, because Kafka may have stored the key's state in another partition. */
+  /**
+   * Whether requests for a key must wait. The wait is needed when Kafka may have stored the key's state in another
+   * partition.
+   */
   isLoadingKey(partition: number, key: string): boolean {
     return this.#jobs.get(partition)?.isLoading === true && this.#misplacedIn(key) !== undefined
   }
 
-  /** True if the partition where Kafka stored this key still has state for it that may change. */
+  /**
+   * True if Kafka stored this key in a partition that still holds state for the key, and that state may still change.
+   */
   awaits(partition: number, key: string): boolean {
     return this.#jobs.get(partition)?.awaits(key) === true
   }
@@ -90,7 +95,7 @@ export class Relocation<Record> {
     return this.#isAllowed(partnerOf(partition, this.#options.partitionCount()), partition)
   }
 
-  /** Handles a request from the partition that is taking over this partition's misplaced state. */
+  /** Handles a request from another partition that is taking over the misplaced state stored in this partition. */
   async serve({ partition, releases }: MisplacedStateRequest): Promise<MisplacedStateResponse> {
     const { submit, partitionCount } = this.#options
     const count = partitionCount()
@@ -120,7 +125,8 @@ export class Relocation<Record> {
   #respond(partition: number, listed: readonly Misplaced<Record>[]): MisplacedStateResponse {
     const entries: MisplacedStateResponse['entries'][number][] = []
     let bytes = 0
-    // List the final entries first. Once they are released, later responses have space for the other entries.
+    // List the entries that can no longer change (`isFinal`) first. Once they are released, later responses have room
+    // for the other entries.
     for (const misplaced of listed.toSorted((left, right) => Number(right.isFinal) - Number(left.isFinal))) {
       if (bytes > RESPONSE_BYTES_MAX) break
       const records = misplaced.records.map((record) => {

@@ -16,7 +16,7 @@ export interface PendingAppend<Effect> {
   /** Transactional records and markers each need a batch of their own. */
   readonly transaction?: RecordsTransaction | undefined
   readonly marker?: EndTransactionMarker | undefined
-  /** The positions in the undo log before and after this append's changes. */
+  /** The positions in the undo log before and after the changes made by this append. */
   readonly start: number
   readonly end: number
 }

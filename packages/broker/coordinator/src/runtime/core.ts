@@ -56,8 +56,9 @@ export interface Completion<Effect> {
   /** Until the append completes, a core may add more responses that depend on the same records. */
   readonly responses: readonly CommittedResponse[]
   /**
-   * Runs after the responses are sent. The error code is 0 if the records were committed. On an error, the records have
-   * already been rolled back, unless they are in the leader's log and may still be committed.
+   * Runs after the responses are sent. The error code is 0 if the records were committed. If there is an error, the
+   * records have already been rolled back. The exception is records that are in the leader's log, which may still be
+   * committed.
    */
   readonly whenComplete?: (errorCode: number, now: Now) => readonly Effect[]
 }

@@ -1,6 +1,6 @@
 /**
- * How a cluster removes the sign of a hash. Kafka takes the absolute value. Clusters at `gregor.coordinator.version` 0
- * clear the sign bit, which selects a different partition for about half of all keys.
+ * How a cluster removes the sign of a hash. Kafka takes the absolute value. If `gregor.coordinator.version` is 0, the
+ * cluster clears the sign bit instead, which selects a different partition for about half of all keys.
  */
 export type KeyPlacement = 'kafka' | 'masked'
 

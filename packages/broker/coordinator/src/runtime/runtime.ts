@@ -28,7 +28,10 @@ interface Leadership<Record, Input, Event> {
   failureCount: number
 }
 
-/** Runs one coordinator for each of the topic's partitions that this broker leads, like Kafka's CoordinatorRuntime. */
+/**
+ * Runs one coordinator for each partition that this broker leads in the topic. This is similar to Kafka's
+ * CoordinatorRuntime.
+ */
 export class CoordinatorRuntime<Record, Input, Event> {
   private readonly options: RuntimeOptions<Record, Input, Event>
   private readonly leaderships = new Map<number, Leadership<Record, Input, Event>>()

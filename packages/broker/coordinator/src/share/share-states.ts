@@ -46,7 +46,7 @@ export interface SavedState extends StateOutcome, Pick<StateSummary, 'stateEpoch
 export const REPLACES_STATE = -2
 
 export interface StateChange extends Omit<StateSummary, keyof StateOutcome> {
-  /** In any order. Where batches overlap, the more advanced state wins. */
+  /** The batches may be in any order. Where they overlap, the more advanced state wins. */
   readonly stateBatches: readonly StateBatch[]
 }
 

@@ -11,7 +11,10 @@ import type { EndInput } from './inputs.ts'
 import { identityAfter, isExhausted, NONE, prepared, type TransactionMetadata, TransactionVersion } from './metadata.ts'
 import { isPrepared } from './states.ts'
 
-/** If the log did not confirm an outcome, the coordinator waits this long before it appends the outcome again. */
+/**
+ * If the log did not confirm the append of a transaction's outcome, the coordinator waits this long before it retries
+ * the append.
+ */
 const CONFIRM_MS = 500
 
 /** EndTxn (key 26). Responds once the outcome is committed. The markers are written afterwards. */
@@ -41,8 +44,8 @@ function alreadyDecided(errorCode: ErrorCode, transaction: TransactionMetadata |
 
 /**
  * Aborts a transaction and bumps the epoch to fence the producer, regardless of the producer's protocol. If the
- * producer id has run out of epochs, the abort needs a new id. Otherwise a producer that retried its own EndTxn would
- * get the last epoch, which is reserved for fencing.
+ * producer id has run out of epochs, the abort needs a new id. Without a new id, a producer that retried its own EndTxn
+ * would get the last epoch, which is reserved for fencing.
  */
 export function prepareFencingAbort(
   context: TransactionContext,
@@ -100,7 +103,10 @@ function onPreparedStored(context: TransactionContext, transactionalId: string, 
   } else armTimeouts(context)
 }
 
-/** Appends the outcome again after an unconfirmed append. Once the copy is committed, so is the original. */
+/**
+ * Appends the outcome again if the first append was not confirmed. Once the second copy is committed, the first copy is
+ * committed too.
+ */
 export function confirmPrepared(context: TransactionContext, transactionalId: string): void {
   const transaction = context.state.transactions.get(transactionalId)
   if (transaction === undefined || !isPrepared(transaction.state)) return

@@ -42,8 +42,8 @@ export function initProducer(context: TransactionContext, input: InitInput): voi
 }
 
 /**
- * If a producer sends a producer id, it must be the current one. The previous id is also accepted if it ran out of
- * epochs. In that case, the producer is retrying a request whose response was lost (KIP-360).
+ * If a producer sends a producer id, it must be the current id. The previous id is also accepted if the epochs for that
+ * id are exhausted. In that case, the producer is retrying a request whose response was lost (KIP-360).
  */
 function canContinue(transaction: TransactionMetadata, { expected }: InitInput): boolean {
   if (expected === undefined || expected.producerId === transaction.producerId) return true

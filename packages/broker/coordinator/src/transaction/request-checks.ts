@@ -7,7 +7,7 @@ export function checkTransactionalId(transactionalId: string): ErrorCode {
   return transactionalId !== '' && fitsInRecord(transactionalId) ? ErrorCode.NONE : ErrorCode.INVALID_REQUEST
 }
 
-/** A request must have either both a producer id and an epoch or neither of them. */
+/** A request must include both a producer id and an epoch, or it must omit both. */
 export function checkExpected({ producerId, producerEpoch }: ProducerIdentity): ErrorCode {
   return producerId < 0 === producerEpoch < 0 ? ErrorCode.NONE : ErrorCode.INVALID_REQUEST
 }

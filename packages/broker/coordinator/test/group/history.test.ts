@@ -8,7 +8,7 @@ import { GroupStory } from '../support/group-story.ts'
 const reported = (story: GroupStory): string[] =>
   story.history().events.map(({ what, epoch, member, detail }) => `${epoch} ${what} ${member ?? '-'}: ${detail}`)
 
-test("records a classic group's joins, rebalance reasons, departed members and their offsets", () => {
+test("records a classic group's joins, its rebalance reasons, and the members that left, along with their offsets", () => {
   const story = withTopics(new GroupStory(), { t: 2 })
   const member = new StoryClassic('one')
   settle(story, [member])
@@ -35,7 +35,7 @@ test("records a classic group's joins, rebalance reasons, departed members and t
   expect(left!.atMs).toBe(story.now.wallMs)
 })
 
-test("records a consumer group's assignments, timeouts, replaced instances and protocol changes", () => {
+test('the history of a consumer group includes its assignments, timeouts, replaced instances and protocol changes', () => {
   const story = withTopics(new GroupStory(), { t: 2 })
   const classic = new StoryClassic('one', { sessionTimeoutMs: 300_000 })
   settle(story, [classic])
@@ -59,7 +59,7 @@ test("records a consumer group's assignments, timeouts, replaced instances and p
   ])
 })
 
-test('records a change even if the log rejects it', () => {
+test('the history includes a change even if the log rejects that change', () => {
   const story = withTopics(new GroupStory(), { t: 2 })
   const member = new StoryConsumer('a')
   member.join(story)
@@ -102,7 +102,7 @@ test('drops the history of the least recently active groups when there are too m
   expect(counts.reduce((sum, count) => sum + count, 0)).toBeLessThanOrEqual(5000)
 })
 
-test('keeps no history when disabled, and reports the load time', () => {
+test('if history is disabled, the coordinator keeps no events but still reports the time at which it loaded', () => {
   const story = withTopics(new GroupStory({ 'group.history.events': 0 }), { t: 2 })
   new StoryConsumer('a').join(story)
   expect(story.history()).toMatchObject({ errorCode: ErrorCode.NONE, sinceMs: 1_700_000_000_000, events: [] })

@@ -47,7 +47,7 @@ describe("a member's session", () => {
     expect(waiting.response).toMatchObject({ generationId: 3 })
   })
 
-  test('expires if a new member has waited five minutes for its first response, because the client may be gone', () => {
+  test('expires if the member is new and has waited five minutes for its first response, because the client may be gone', () => {
     const story = new GroupStory()
     const first = story.joinTwice({ rebalanceTimeoutMs: 3_600_000 }).response!
     story.sync(first, { [first.memberId]: 'all' })

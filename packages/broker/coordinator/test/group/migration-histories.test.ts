@@ -112,7 +112,7 @@ function comeToRest(story: GroupStory, clients: readonly Client[]): void {
   }
 }
 
-test('every partition eventually has an owner and never has two, for any mix of classic and consumer protocol clients', () => {
+test('with any mix of classic protocol and consumer protocol clients, every partition eventually gets an owner, and no partition ever has two owners', () => {
   fc.assert(
     fc.property(histories, ({ isCooperative, events }) => {
       const story = withTopics(new GroupStory({ 'group.initial.rebalance.delay.ms': 0 }), { t: 3 })

@@ -53,7 +53,7 @@ describe('when a consumer protocol member joins a classic group', () => {
     }
   )
 
-  test('the log gets a tombstone for the classic group and records for all members', () => {
+  test('a tombstone for the classic group is written to the log, along with records for all members', () => {
     const { story, members } = classicGroup()
     const written = story.log.length
     const joining = new StoryConsumer('new')
@@ -240,7 +240,7 @@ describe('classic members of a consumer group', () => {
     )
   })
 
-  test('must be consumers and have a protocol in common', () => {
+  test('must use the consumer protocol type and have at least one protocol in common', () => {
     const { story } = mixedGroup()
     expect(story.join({ version: 3 }).errorCode).toBe(ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
     expect(story.join({ version: 3, protocolType: 'connect' }).errorCode).toBe(ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
@@ -319,7 +319,7 @@ describe('when the last consumer protocol member is gone', () => {
     expect(all(...members)).toEqual(partitions)
   })
 
-  test('the group becomes a classic group if the member was removed by a session timeout', () => {
+  test('the group becomes a classic group if that member was removed because its session timed out', () => {
     const { story, members, consumer } = mixedGroup({ sessionTimeoutMs: 120_000 })
     expect(consumer.owned).toHaveLength(2)
     story.advance(45_000)

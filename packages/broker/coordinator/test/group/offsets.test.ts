@@ -84,7 +84,7 @@ describe('committing offsets', () => {
     )
   })
 
-  test('returns ILLEGAL_GENERATION for a member of an unknown group, or GROUP_ID_NOT_FOUND in v9 and later', () => {
+  test('a member of an unknown group gets ILLEGAL_GENERATION before v9, and GROUP_ID_NOT_FOUND in v9 and later', () => {
     const story = new GroupStory()
     const member = { memberId: 'm', generationIdOrMemberEpoch: 3 }
     expect(story.commitError({ t: [1] }, { ...member, version: 8 })).toBe(ErrorCode.ILLEGAL_GENERATION)
@@ -151,7 +151,7 @@ describe('deletion', () => {
     expect(story.join({ memberId }).errorCode).toBe(ErrorCode.UNKNOWN_MEMBER_ID)
   })
 
-  test('members that join while their group is being deleted end up in a new group', () => {
+  test('if members join a group while it is being deleted, they end up in a new group', () => {
     const story = new GroupStory()
     story.commitOffsets({ t: [1] })
     story.holdAppends()
@@ -262,7 +262,7 @@ describe('offset expiry', () => {
     expect(story.offsets()).toEqual({ 'topic-0': 1 })
   })
 
-  test('offsets do not expire while the log rejects their tombstones', () => {
+  test('offsets do not expire as long as the log keeps rejecting their tombstones', () => {
     const story = new GroupStory({ 'offsets.retention.minutes': 1 })
     story.commitOffsets({ t: [1] })
     story.holdAppends()

@@ -221,7 +221,7 @@ describe('a rebalance', () => {
     expect(second.response).toBeUndefined()
   })
 
-  test('selects the most preferred of the protocols that all members support', () => {
+  test('selects the most preferred protocol among those that all members support', () => {
     const story = new GroupStory({ 'group.initial.rebalance.delay.ms': 100 })
     const [range, sticky, own] = ['range', 'sticky', 'own'].map((name) => consumerProtocol(name, 'topic'))
     const members = [

@@ -97,7 +97,7 @@ describe('a static member', () => {
     expect(story.sync(first, {}, leaderInstance).errorCode).toBe(ErrorCode.FENCED_INSTANCE_ID)
   })
 
-  test('fences its earlier JoinGroup and counts as joined if it returns during a rebalance', () => {
+  test('if it returns during a rebalance, its earlier JoinGroup is fenced and the member counts as having joined', () => {
     const story = new GroupStory()
     const { leader } = stableStaticPair(story)
     const waiting = story.join({ ...leaderInstance, memberId: leader.memberId })

@@ -169,7 +169,7 @@ describe('with several offsets for one partition', () => {
     expect(story.offset('orders', 0)).toBe(40)
   })
 
-  test("a later transaction's offsets are kept regardless of how earlier transactions end", () => {
+  test("a later transaction's offsets are kept, whether the earlier transactions commit or abort", () => {
     const story = new GroupStory()
     commit(story, 10)
     commit(story, 20, { producerId: 8 })
@@ -180,7 +180,7 @@ describe('with several offsets for one partition', () => {
     expect(story.offset('orders', 0)).toBe(20)
   })
 
-  test('an offset does not replace earlier offsets if the log rejects it', () => {
+  test('an offset that the log rejects does not replace earlier offsets', () => {
     const story = new GroupStory()
     commit(story, 10)
     story.holdAppends()

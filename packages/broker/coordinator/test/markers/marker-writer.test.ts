@@ -224,7 +224,7 @@ describe('MarkerWriter', () => {
     expect(cluster.written).toEqual(['t 0'])
   })
 
-  test('does not report a transaction that the next coordinator has already taken over', async () => {
+  test('does not report the markers as written if the next coordinator has already taken over the transaction', async () => {
     const cluster = new Cluster()
     cluster.lead(1, 'a-0')
     cluster.writer.write(task('t', 10, [0]), 0)

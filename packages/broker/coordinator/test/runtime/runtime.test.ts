@@ -126,7 +126,7 @@ describe('coordinator partitions', () => {
     expect(await read(0, 'k')).toBe('v')
   })
 
-  test('all receive every broadcast, but only after they have finished loading', async () => {
+  test('every partition receives every broadcast, but only after it has finished loading', async () => {
     const { runtime, time, log, events } = startRuntime()
     runtime.onLeadership(0, true, 1)
     await settled()
@@ -139,7 +139,7 @@ describe('coordinator partitions', () => {
     expect(events).toEqual(['0 loaded', '1 loaded', '0 news', '1 news'])
   })
 
-  test('stop serving, loading and scheduling once the runtime is closed', async () => {
+  test('stop serving requests, loading state and scheduling timers once the runtime is closed', async () => {
     const { runtime, time, log, read } = startRuntime()
     log.scanError = new Error('EIO')
     runtime.onLeadership(0, true, 1)

@@ -167,7 +167,7 @@ describe('a coordinator shard', () => {
     expect(story.shard.state).toBe('closed')
   })
 
-  test('rejects writes without changing its state when its queue is full', async () => {
+  test('rejects writes when its queue is full, and leaves its state unchanged', async () => {
     const story = await Story.loaded({ queuedBytesMax: 100, batchBytesMax: 50 })
     const accepted = [story.put('a', 'x'.repeat(30)), story.put('b', 'x'.repeat(30))]
     const refused = story.put('c', 'x')
@@ -218,7 +218,7 @@ describe('a coordinator shard', () => {
     expect(story.warnings).toEqual(['Skipped a coordinator record that cannot be read'])
   })
 
-  test('fails to load a corrupt batch', async () => {
+  test('fails to load if the log contains a corrupt batch', async () => {
     const log = new MemoryLog()
     const batch = buildRecordBatch({ records: [{ key: Buffer.from('k'), value: Buffer.from('v'), timestamp: 1 }] })
     batch[65] = 0xff

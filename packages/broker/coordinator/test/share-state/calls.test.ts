@@ -53,7 +53,7 @@ describe('initializing a state', () => {
   })
 })
 
-test('replacing the state can move it backwards, and the change survives a failover', async () => {
+test('replacing the state can move the start offset backwards, and the change survives a failover', async () => {
   const story = await ShareStateStory.inUse()
   await story.write({ startOffset: 50, deliveryCompleteCount: 10, stateBatches: [batch(51, 60, 2)] })
   await story.write({ startOffset: 20, deliveryCompleteCount: REPLACES_STATE, stateBatches: [batch(22, 24, 2)] })

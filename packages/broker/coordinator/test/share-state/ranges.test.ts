@@ -59,7 +59,7 @@ test('each offset gets its most advanced state, regardless of the order or repet
   )
 })
 
-test('a large number of completed ranges are merged, but never across a gap or an incomplete record', () => {
+test('completed ranges are merged when there are many of them, but never across a gap or an incomplete record', () => {
   const done = Array.from({ length: 3000 }, (_, offset) =>
     batch(offset, offset, offset % 2 === 0 ? 2 : 4, 1 + (offset % 3))
   )

@@ -20,7 +20,7 @@ describe('snapshots', () => {
     expect(story.records.at(-1)).toMatchObject({ value: { snapshotEpoch: 2 } })
   })
 
-  test('snapshots of a large state are no larger than the updates between them', async () => {
+  test('when the state is large, a snapshot is no larger than the total size of the updates since the previous snapshot', async () => {
     const story = await ShareStateStory.inUse(perSnapshot(3))
     await story.write({ stateBatches: everyOther(1000) })
     for (let count = 0; count < 500; count++) await story.write({ stateBatches: [batch(0, 0, 0)] })

@@ -124,7 +124,7 @@ export class TransactionStory {
     for (let append = this.held.shift(); append !== undefined; append = this.held.shift()) this.commitOne(append)
   }
 
-  /** Rejects all appends in the same way as the runtime. */
+  /** Rejects all appends in the same way that the runtime would. */
   refuse(errorCode: number = ErrorCode.NOT_ENOUGH_REPLICAS): void {
     const refused = this.held
     this.held = []

@@ -6,7 +6,7 @@ import { storyAtLastEpoch, TransactionStory } from '../support/transaction-story
 const V0 = TransactionVersion.v0
 
 describe('adding partitions to a transaction', () => {
-  test('starts the transaction, and completes once the partitions are in the log', () => {
+  test('starts the transaction, and the request completes once the added partitions have been recorded in the log', () => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.holdAppends()
@@ -95,7 +95,7 @@ describe('EndTxn with a new epoch per transaction (KIP-890)', () => {
     expect(story.end({ ...producer, producerId: 99 }, outcome).errorCode).toBe(ErrorCode.INVALID_PRODUCER_ID_MAPPING)
   })
 
-  test('makes the next transaction wait for the previous one instead of fencing it', () => {
+  test('the next transaction is not fenced, but has to wait for the previous one to finish', () => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.add(producer, { a: [0] })
@@ -184,7 +184,7 @@ describe('EndTxn with one epoch for all transactions', () => {
 })
 
 describe('an outcome that the log does not commit', () => {
-  test('leaves the transaction ongoing if the log rejects the record', () => {
+  test('if the log rejects the record, the transaction remains ongoing', () => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.add(producer, { a: [0] })
@@ -197,7 +197,7 @@ describe('an outcome that the log does not commit', () => {
     expect(story.end(producer, 'abort').response).toMatchObject({ errorCode: 0, producerEpoch: 1 })
   })
 
-  test('is rewritten after an append with an unknown result, until the log confirms it', () => {
+  test('is written again if the result of the append is unknown, and is retried until the log confirms it', () => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.add(producer, { a: [0] })
@@ -218,7 +218,7 @@ describe('an outcome that the log does not commit', () => {
     expect(story.end(producer, 'commit').response).toMatchObject({ errorCode: 0, producerEpoch: 1 })
   })
 
-  test.each(['refuse', 'timeOut'] as const)('the completion is retried after %s', (failure) => {
+  test.each(['refuse', 'timeOut'] as const)('the completion is retried if the append fails (%s)', (failure) => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.add(producer, { a: [0] })

@@ -6,11 +6,12 @@ import { type Producer, TransactionStory } from '../support/transaction-story.ts
 
 /**
  * The response to each request in each transaction state, as in Apache Kafka 4.3. The response depends on the epoch in
- * the request, which may be current, previous (a retry or a zombie), older or later. The request may also have another
- * producer id. In the Prepare states, the markers have not been written yet.
+ * the request, which may be the current epoch, the previous epoch (from a retry or a zombie), an older epoch or a later
+ * epoch. The request may also have a different producer id. In the Prepare states, the markers have not been written
+ * yet.
  *
- * "ok" means success without a producer in the response. "+0" and "+1" mean success with the current or the next epoch.
- * All other entries are errors.
+ * "ok" means that the request succeeds and the response contains no producer. "+0" means success with the current
+ * epoch, and "+1" means success with the next epoch. All other entries are errors.
  */
 const TABLE = `
 request           claim    | None    | Empty  | Ongoing | PrepareCommit | PrepareAbort | CompleteCommit | CompleteAbort

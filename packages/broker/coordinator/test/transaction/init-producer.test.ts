@@ -30,7 +30,7 @@ describe('InitProducerId', () => {
     expect(story.init().response).toMatchObject({ errorCode: 0, producerEpoch: 0 })
   })
 
-  test('gives the transactional id to the later of two concurrent instances', () => {
+  test('if two instances initialize concurrently, the later one gets the transactional id', () => {
     const story = new TransactionStory()
     story.producer()
     story.holdAppends()
@@ -106,7 +106,7 @@ describe('InitProducerId', () => {
     expect(producerEpoch).toBe(1)
   })
 
-  test('prevents a zombie from fencing the current producer when the zombie has exhausted its epochs', () => {
+  test('prevents a zombie that has exhausted its epochs from fencing the current producer', () => {
     const { story, last } = storyAtLastEpoch()
     const { producerId } = last
     const producer = story.producer()

@@ -142,8 +142,8 @@ function transitions(log: readonly TransactionRecord[]): readonly string[] {
 }
 
 /**
- * The outcome in the log for each transaction that ended with an epoch bump. Keyed by the producer id and epoch before
- * the bump.
+ * The outcome that the log records for each transaction that ended with an epoch bump. The key is the producer id and
+ * the epoch that the producer had before the bump.
  */
 function outcomes(log: readonly TransactionRecord[]): ReadonlyMap<string, string> {
   const found = new Map<string, string>()

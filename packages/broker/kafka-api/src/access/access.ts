@@ -12,7 +12,10 @@ export interface Need {
   readonly permissions: readonly Permission[]
   /** The condition under which the requirement applies. If undefined, it always applies. */
   readonly when?: string
-  /** If set, a request succeeds even without this permission, but the response omits unauthorized items. */
+  /**
+   * If set, a request succeeds even if the client lacks this permission. The response then omits the items that the
+   * client is not authorized to see.
+   */
   readonly hides?: true
 }
 
@@ -69,7 +72,10 @@ export function onCluster<Request, ResponseInput>(
   }
 }
 
-/** Requires a permission on a single resource named in the request. Otherwise the entire request is rejected. */
+/**
+ * Requires a permission on the single resource that the request names. If the client lacks the permission, the entire
+ * request is rejected.
+ */
 export function onOne<Request, RequestInput, Response, ResponseInput>(
   _api: Api<Request, RequestInput, Response, ResponseInput>,
   permission: Permission,

@@ -54,7 +54,10 @@ export class Authorizer {
     return permissions
   }
 
-  /** A stored or migrated ACL may never match, because Kafka and older Gregor versions accept any text as a host. */
+  /**
+   * A stored or migrated ACL might have a host that can never match, because Kafka and older Gregor versions accept any
+   * text as a host.
+   */
   #buildRules(): AclRules {
     const acls = [...this.#metadata.image.acls.values()]
     const hosts = new Set(acls.map(({ host }) => host))

@@ -8,9 +8,9 @@ import type { ClientPermissions } from './client-permissions.ts'
 import { type Permission, topic } from './permissions.ts'
 
 /**
- * Returns an error if the client may not perform the operation on the topic. If the topic is given by name, the
- * permission check comes before the existence check. An unknown topic id is rejected right away, because the topic
- * could appear before the handler looks it up.
+ * Returns an error if the client is not allowed to perform the operation on the topic. If the topic is given by name,
+ * the permission check comes before the existence check. An unknown topic id is rejected right away. Otherwise, the
+ * topic could appear between this check and the handler's lookup.
  */
 export function topicRefusal(
   { client, ports }: Pick<GuardedCall<never, never>, 'client' | 'ports'>,
@@ -26,7 +26,10 @@ export function topicRefusal(
   return client.may(permission, name) ? undefined : client.refusal(permission, reference.id)
 }
 
-/** If the client requested its authorized operations, removes the operations that it may not perform (KIP-430). */
+/**
+ * If the client asked which operations it is authorized for, this removes the operations that the client may not
+ * perform (KIP-430).
+ */
 export function withTopicOperations<
   Described extends {
     readonly name?: string | null | undefined

@@ -65,7 +65,8 @@ export class AuditLog {
     const { principal, operation, resource, details = '' } = act
     const done = errorCode === ErrorCode.NONE
     const outcome = done ? 'done' : errorInfo(errorCode).name
-    // Failed changes are rate-limited per operation, not per resource, so a client in a loop cannot flood the log.
+    // Log lines for failed changes are rate-limited per operation, not per resource, so that a client that sends
+    // requests in a loop cannot flood the log.
     const kind = done ? `${principal} ${operation} ${resource} ${details}` : `${principal} ${operation} ${outcome}`
     this.#changes.info(kind, { ...act, outcome }, `${operation} of ${resource} by ${principal}: ${outcome}`)
   }

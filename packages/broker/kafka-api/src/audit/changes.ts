@@ -40,7 +40,7 @@ function changes<Request, RequestInput, Response, ResponseInput>(
   return [key, describe as Describe]
 }
 
-/** For each admin API key, a function that describes the changes that a request makes. */
+/** Maps each admin API key to a function that describes the changes made by a request. */
 export const describedChanges: ReadonlyMap<number, Describe> = new Map([
   changes(CreateTopicsApi, (_, { topics }) => topics.map(ofTopic)),
   changes(DeleteTopicsApi, (_, { responses }) =>

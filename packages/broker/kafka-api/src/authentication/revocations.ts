@@ -1,4 +1,7 @@
-/** Calls `onRevoked` when the credential is revoked, or at once if it is already revoked. Returns a cancel function. */
+/**
+ * Calls `onRevoked` when the credential is revoked, or immediately if it has already been revoked. Returns a cancel
+ * function.
+ */
 export type WatchRevocation = (onRevoked: () => void) => () => void
 
 interface Watch {
@@ -6,7 +9,7 @@ interface Watch {
   readonly onRevoked: () => void
 }
 
-/** Tracks the logins that depend on a credential in the metadata, by credential name. */
+/** Tracks logins that depend on a credential stored in the metadata. The logins are keyed by credential name. */
 export class Revocations {
   readonly #watches = new Map<string, Set<Watch>>()
 
@@ -26,7 +29,7 @@ export class Revocations {
     }
   }
 
-  /** Ends all sessions whose credential was revoked by a metadata change. */
+  /** Ends every session that uses a credential that a metadata change has revoked. */
   check(name: string): void {
     for (const { isRevoked, onRevoked } of this.#watches.get(name) ?? []) if (isRevoked()) onRevoked()
   }

@@ -61,7 +61,7 @@ export class ScramUsers {
     const accountId = current()?.accountId
     return this.#revocations.watcher(user, () => {
       const credential = current()
-      // If the controller runs an earlier version, it drops the account id when it changes a password.
+      // A controller that runs an earlier version drops the account id whenever it changes a password.
       return credential === undefined || (credential.accountId !== undefined && credential.accountId !== accountId)
     })
   }

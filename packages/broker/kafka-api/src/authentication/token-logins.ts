@@ -12,7 +12,7 @@ import {
 import type { MetadataSource } from '../ports.ts'
 import { Revocations, type WatchRevocation } from './revocations.ts'
 
-/** The user that a delegation token represents, and the credential that is used to log in with the token. */
+/** Holds the user that a delegation token represents, along with the credential for logging in with that token. */
 export interface TokenLogin {
   readonly user: string
   readonly credential: ScramCredential

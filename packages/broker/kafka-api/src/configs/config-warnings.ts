@@ -7,7 +7,10 @@ interface ConfigResponse {
   readonly errorMessage: string | null
 }
 
-/** Logs a warning for each config that was accepted but has no effect, because few clients display such warnings. */
+/**
+ * Logs a warning for each config that was accepted but has no effect. The warning is logged because most clients do not
+ * display the warnings in a response.
+ */
 export function withConfigWarnings<Response extends ConfigResponse>(
   logger: Logger,
   responses: readonly Response[],
@@ -16,7 +19,7 @@ export function withConfigWarnings<Response extends ConfigResponse>(
   for (const response of responses) {
     const { errorCode, errorMessage } = response
     if (errorCode === ErrorCode.NONE && errorMessage !== null) {
-      logger.warn({ resource: nameOf(response) }, `Accepted configs that have no effect: ${errorMessage}`)
+      logger.warn({ resource: nameOf(response) }, `Some configs were accepted but have no effect: ${errorMessage}`)
     }
   }
   return responses

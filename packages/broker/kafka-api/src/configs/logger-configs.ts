@@ -52,7 +52,7 @@ function problemOf(
   )
 }
 
-/** A broker can change the levels of its own loggers only. */
+/** A broker can change log levels only for its own loggers. */
 export function loggerResourceProblem(nodeId: BrokerId, resourceName: string): Failure | undefined {
   if (resourceName === String(nodeId)) return undefined
   return failure(

@@ -45,7 +45,7 @@ export interface FetchContext {
 
 interface SessionResponse {
   readonly sessionId: number
-  /** The indexes of the included partitions in the context's partition list. */
+  /** The partitions that the response includes, as indexes into the context's partition list. */
   readonly included: readonly number[]
 }
 

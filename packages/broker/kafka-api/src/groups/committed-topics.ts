@@ -24,8 +24,8 @@ export interface CommittedTopics<Partition extends RequestedPartition> {
   /** Whether `known` includes everything in the request. */
   readonly complete: boolean
   /**
-   * Builds the response from the results for `known`, which must be in the same order. Adds errors for unknown topics
-   * and partitions. Topics are identified as they were in the request.
+   * Builds the response from the results for the topics in `known`. The results must be in the same order as those
+   * topics. Adds errors for unknown topics and partitions. Topics are identified in the same way as in the request.
    */
   answer(known: readonly TopicResponse[]): TopicResponse[]
 }
@@ -35,7 +35,10 @@ interface Naming {
   readonly byId: boolean
 }
 
-/** If a topic was just created through another broker, it should appear in this broker's metadata within this time. */
+/**
+ * The time within which a topic should appear in this broker's metadata after it has been created through another
+ * broker.
+ */
 const METADATA_WAIT_MS = 250
 
 /** Like `resolveCommittedTopics`, but waits briefly for newer metadata if something is unknown. */

@@ -104,7 +104,7 @@ function findOne(
   if (leader === undefined) return failed(key, ErrorCode.COORDINATOR_NOT_AVAILABLE, `${topic} cannot be created yet`)
   const endpoint = unreachableBrokers.has(leader) ? undefined : endpointOf(image, leader, listener)
   if (endpoint === undefined) {
-    return failed(key, ErrorCode.COORDINATOR_NOT_AVAILABLE, `The partition of ${topic} has no leader`)
+    return failed(key, ErrorCode.COORDINATOR_NOT_AVAILABLE, `The coordinator's partition of ${topic} has no leader`)
   }
   const { nodeId, host, port } = endpoint
   return { key, nodeId, host, port, errorCode: ErrorCode.NONE, errorMessage: null }

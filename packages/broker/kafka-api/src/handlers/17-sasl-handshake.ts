@@ -10,7 +10,8 @@ type Ports = PortsOf<'clock' | 'audit'>
  *
  * Behavior:
  * - The client selects a SASL mechanism, and the response lists the listener's mechanisms.
- * - Returns ILLEGAL_SASL_STATE on a listener without SASL, and after a login that does not expire (KIP-368).
+ * - Returns ILLEGAL_SASL_STATE if the listener does not use SASL, or if the client has already logged in and its
+ *   session does not expire (KIP-368).
  *
  * Version notes:
  * - v0: the mechanism's messages follow as raw tokens; v1: they are sent in SaslAuthenticate (KIP-152)

@@ -50,9 +50,10 @@ const CONFIG_TYPE_CODES: Readonly<Record<ConfigType, number>> = {
  *
  * Behavior:
  * - Topics: returns every key with its value and source. Synonyms and documentation are included on request.
- * - Brokers: returns this broker's keys, including per-listener overrides. The empty name returns the dynamic
- *   cluster-wide defaults. Clients query each broker directly, so a request for another live broker is rejected. If the
- *   requested broker is down, its dynamic configs are returned, unlike in Kafka. They would otherwise be unavailable.
+ * - Brokers: returns this broker's keys, including per-listener overrides. An empty name returns the dynamic
+ *   cluster-wide defaults. Clients query each broker directly, so a request for another live broker is rejected.
+ *   Unlike in Kafka, a request for a broker that is down returns that broker's dynamic configs, because there would
+ *   be no other way to read them.
  * - Groups and client metrics subscriptions: returns all keys, whether the resource exists or not.
  * - Loggers: returns this broker's loggers with their levels.
  * - Other resource types are rejected with INVALID_REQUEST.

@@ -92,8 +92,8 @@ function requestedPartitions(
 
 /**
  * Handles a retry after a controller change. The new controller may find that a partition in `waiting` no longer needs
- * an election. If the request has no topic list, the controller omits that partition, so this function reports it as
- * elected.
+ * an election. If the request has no topic list, the controller omits that partition from its response, so this
+ * function adds the partition and reports it as elected.
  */
 function afterEarlierAttempt(response: ElectLeadersResponse, waiting: readonly ElectionTarget[]): ElectLeadersResponse {
   const topics = new Map(

@@ -18,7 +18,7 @@ type Ports = ForwardPorts & PortsOf<'metadata'>
 export const unregisterBrokerHandler = serve(UnregisterBrokerApi, (ports: Ports) => ({
   handle: (request, context) => {
     const registered = ports.metadata.image.brokers.has(BrokerId(request.brokerId))
-    // If the request is retried after a controller change, the first attempt may have removed the broker.
+    // If the request is retried after a controller change, the first attempt may already have removed the broker.
     return forwardRequest(ports, UnregisterBrokerApi, request, context, (response) =>
       registered && response.errorCode === ErrorCode.BROKER_ID_NOT_REGISTERED
         ? { ...response, errorCode: ErrorCode.NONE, errorMessage: null }

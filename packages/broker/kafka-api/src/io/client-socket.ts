@@ -87,8 +87,8 @@ export class ClientSocket {
 
   /**
    * Returns the milliseconds since the last complete request or response. Returns 0 if the client is throttled. Also
-   * returns 0 if a request is being served and the client is reading. A partially received request does not count as
-   * activity.
+   * returns 0 while a request is being served, as long as the client is reading responses. A partially received request
+   * does not count as activity.
    */
   idleMs(nowMs: number): number {
     const sinceMs = Math.max(this.lastActiveMs, this.pipeline.pausedUntilMs)

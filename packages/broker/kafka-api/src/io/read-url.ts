@@ -35,7 +35,7 @@ export const readUrl: ReadUrl = async (url, { signal, tls }) => {
     throw new Error(`${url.host} redirects more than ${REDIRECTS_MAX} times`)
   } catch (cause) {
     const { message, code } = cause as NodeJS.ErrnoException
-    // If the connection fails for all of a host's addresses, the error has a code but no message.
+    // If the connection attempt fails on every address of a host, the error has a code but no message.
     const reason = message === '' ? code : message
     throw new Error(timeout.aborted ? `${url.host} did not respond within ${TIMEOUT_MS / 1000} s` : reason, { cause })
   }

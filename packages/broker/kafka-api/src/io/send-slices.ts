@@ -3,7 +3,10 @@ import type { Socket } from 'node:net'
 import { callbackify } from 'node:util'
 import { asError, bufferPool, type FileSlice, sliceOf } from '@gregor/base'
 
-/** The number of bytes to copy if nothing can be sent directly. That write completes when the socket has space. */
+/**
+ * The number of bytes to copy into a buffer and write if nothing can be sent directly. The write completes once there
+ * is room in the socket buffer.
+ */
 const COPIED_BYTES = 128 * 1024
 
 type Chunks = { chunk: Buffer; encoding: BufferEncoding }[]

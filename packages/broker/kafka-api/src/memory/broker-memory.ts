@@ -14,13 +14,16 @@ export interface MemoryPlan {
   readonly buffers: number
   /** Memory for client requests. It is reserved once a request's size is known and held until the request completes. */
   readonly requests: number
-  /** Memory for responses to clients. It is reserved before records are read and held until they are sent. */
+  /**
+   * Memory for responses to clients. The memory is reserved before the records are read, and it is held until they have
+   * been sent.
+   */
   readonly answers: number
   /** Memory for appended records that have not been written to their files yet. */
   readonly unwritten: number
   /**
-   * The memory for caching the newest records, which serves consumers at the end of the log. The cache borrows from the
-   * `unwritten` budget and evicts records when that budget needs the memory back.
+   * The memory for the cache of the newest records. This cache serves consumers that are reading at the end of the log.
+   * It borrows from the `unwritten` budget and evicts records when that budget needs the memory back.
    */
   readonly recentRecords: number
   readonly indexes: number
@@ -29,8 +32,8 @@ export interface MemoryPlan {
   /** Memory for keys during compaction. It comes on top of the other budgets, because compaction is rare and brief. */
   readonly compaction: number
   /**
-   * The memory for in-flight share records. This budget is in addition to the others, because most brokers hold only a
-   * few thousand such records.
+   * The memory for in-flight share records. This budget comes on top of the other budgets, because most brokers hold
+   * only a few thousand such records.
    */
   readonly shareWindows: number
 }

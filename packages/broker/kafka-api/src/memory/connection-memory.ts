@@ -18,11 +18,17 @@ const RESPONSE_SHARE_OF_FREE = 1 / 16
 
 const nothing = (): void => {}
 
-/** Tracks the broker memory that one connection holds. `close` releases all of it. Later calls have no effect. */
+/**
+ * Tracks the broker memory that one connection holds. `close` releases all of that memory. Any calls made after `close`
+ * have no effect.
+ */
 export class ConnectionMemory {
   readonly #memory: BrokerMemory
   #requestBytes = 0
-  /** Bytes reserved for the response whose records are being read. There is at most one such response at a time. */
+  /**
+   * The number of bytes reserved for the response that is currently being filled with records. There is at most one
+   * such response at a time.
+   */
   #readingBytes = 0
   /** The number of response bytes that the socket has not sent yet. */
   #unsentBytes = 0

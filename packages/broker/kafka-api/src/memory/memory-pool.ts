@@ -40,7 +40,7 @@ export class MemoryPool {
     return this.#waits
   }
 
-  /** Reserves bytes that are already in memory, even if this exceeds the limit. */
+  /** Reserves bytes that are already in memory, even if doing so takes the pool over its limit. */
   take(bytes: number): void {
     this.#used += bytes
   }
@@ -72,7 +72,10 @@ export class MemoryPool {
     return this.#used + bytes <= limit || this.#used === 0
   }
 
-  /** A `granted` callback may release bytes synchronously. The outer call's loop grants them to the next waiters. */
+  /**
+   * A `granted` callback may release bytes synchronously. In that case, the loop in the outer call grants those bytes
+   * to the next waiters.
+   */
   #grant(): void {
     if (this.#granting) return
     this.#granting = true

@@ -33,7 +33,10 @@ export class RequestAdmission {
     return this.#stopWaiting !== undefined
   }
 
-  /** Returns how long memory has been reserved for a request that is still incomplete, or 0 if there is none. */
+  /**
+   * If memory is reserved for a request that is still incomplete, returns how long ago it was reserved. Otherwise,
+   * returns 0.
+   */
   admittedForMs(nowMs: number): number {
     return this.#reservedBytes > 0 ? nowMs - this.#admittedMs : 0
   }

@@ -7,8 +7,8 @@ const LISTED_MS = 10_000
 
 /**
  * Tracks recently fenced brokers, which stay in Metadata responses for a while. If a broker is missing from the
- * response, librdkafka (2.16) forgets the broker and any of its partitions that are moving to a new leader. librdkafka
- * then takes a second to look up the new leader.
+ * response, librdkafka (2.16) forgets that broker. It also forgets any of the broker's partitions that are moving to a
+ * new leader, and then takes a second to look up the new leader.
  */
 export class RecentlyFenced {
   readonly #clock: Clock
@@ -40,7 +40,10 @@ export class RecentlyFenced {
   }
 }
 
-/** Since 4.4, the Java share consumer keeps fetching from a dead leader as long as Metadata responses list it. */
+/**
+ * Starting with version 4.4, the Java share consumer keeps fetching from a dead leader for as long as Metadata
+ * responses still list that leader.
+ */
 function keepsListedLeaders({ name, version }: ClientSoftware): boolean {
   const [major = 0, minor = 0] = version.split('.').map(Number)
   return name === 'apache-kafka-java' && (major > 4 || (major === 4 && minor >= 4))

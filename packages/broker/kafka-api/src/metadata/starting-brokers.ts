@@ -4,9 +4,9 @@ import type { MetadataSource } from '../ports.ts'
 import { awaitImage } from './await-image.ts'
 
 /**
- * After a broker registers, it is expected to start serving and leading partitions within this time. If a peer was
- * running when this broker went down, the peer's time is measured from this broker's own registration. Such peers may
- * be restarting too. On a busy machine, some of them start seconds later.
+ * A broker is expected to start serving and leading partitions within this time after it registers. For a peer that was
+ * running when this broker went down, the time is measured from this broker's registration instead. Such peers may be
+ * restarting too, and on a busy machine some of them start seconds later than this broker.
  */
 const STARTING_MS = 5_000
 
@@ -27,7 +27,10 @@ export class StartingBrokers {
   readonly #ports: StartingBrokersPorts
   readonly #epochs = new Map<BrokerId, BrokerEpoch>()
   readonly #expectedUntilMs = new Map<BrokerId, number>()
-  /** The epochs of the brokers that were alive according to the metadata on disk. Undefined until that is loaded. */
+  /**
+   * The epochs of the brokers that were alive according to the metadata on disk. Undefined until that metadata is
+   * loaded.
+   */
   #aliveBefore: ReadonlyMap<BrokerId, BrokerEpoch> | undefined
   #loading = false
 
@@ -54,7 +57,8 @@ export class StartingBrokers {
   /** Returns false if there was nothing to wait for. */
   async #awaitMissing(partitions: () => Iterable<PartitionImage>): Promise<boolean> {
     const nowMs = this.#ports.clock.monotonicMs()
-    // Usually no broker is starting, so check that first and avoid looking up the partitions.
+    // Most of the time, no brokers are starting. Check for that case first, so that the partitions do not have to be
+    // looked up.
     if (Math.max(0, ...this.#expectedUntilMs.values()) <= nowMs) return false
     const leaderless = Array.from(partitions()).filter((partition) => this.#leaderExpectedUntilMs(partition) > nowMs)
     const untilMs = leaderless.reduce(

@@ -14,7 +14,10 @@ const PIECE_BYTES_MIN = 1024
 
 /** Frames of at least this size are assembled as their bytes arrive. A pooled buffer is used if the frame fits. */
 const LARGE_BYTES = 16 * 1024
-/** A large frame's buffer is allocated only after this fraction has arrived, so a size prefix alone uses no memory. */
+/**
+ * The buffer for a large frame is allocated only after this fraction of the frame has arrived, so a size prefix alone
+ * uses no memory.
+ */
 const LARGE_PART_MIN = 1 / 16
 
 /** A frame whose size is invalid or exceeds the available memory. Framing is lost, so the connection must be closed. */
@@ -47,7 +50,10 @@ export class FrameReader {
   lease: Lease | undefined
   private pieces: Buffer[] = []
   private bytes = 0
-  /** An incomplete large frame and the bytes received for it. Any bytes after the frame are in `pieces`. */
+  /**
+   * A large frame that is still incomplete, along with the bytes received for it so far. Any bytes that follow the
+   * frame are in `pieces`.
+   */
   private large: LargeFrame | undefined
 
   constructor(frameBytesMax: number) {
@@ -78,7 +84,10 @@ export class FrameReader {
     if (this.pieces.length > PIECES_MIN + this.bytes / PIECE_BYTES_MIN) this.merge()
   }
 
-  /** Returns the next frame without its size field. Returns an error if it is invalid, or undefined if incomplete. */
+  /**
+   * Returns the next frame without its size field. Returns an error if the frame is invalid, or undefined if the frame
+   * is incomplete.
+   */
   next(): Buffer | FrameRefusal | undefined {
     this.lease = undefined
     if (this.large !== undefined) return this.takeLarge(this.large)

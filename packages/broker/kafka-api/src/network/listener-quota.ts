@@ -17,7 +17,7 @@ export class ListenerQuota {
     this.#isExempt = isExempt
   }
 
-  /** Counts a new connection, unless the connection is refused. Call `release` when the connection closes. */
+  /** Counts a new connection, unless the connection is rejected. Call `release` when the connection closes. */
   admit(address: string, nowMs: number): Admission {
     const { 'max.connections': most = Infinity, 'max.connection.creation.rate': perSecond } = this.#limits()
     if (this.#count >= most) return { refusedBy: 'max.connections of this listener' }

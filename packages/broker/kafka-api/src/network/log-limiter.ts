@@ -3,7 +3,10 @@ import type { Clock, Logger } from '@gregor/base'
 /** The default minimum interval between two lines of the same kind. */
 const INTERVAL_MS = 1000
 
-/** By default, this many message kinds are rate-limited separately in each interval. All other kinds share a limit. */
+/**
+ * The default number of message kinds that get their own rate limit in each interval. All other kinds share a single
+ * limit.
+ */
 const KINDS_MAX = 100
 
 /** Returns the kind of a message. Messages that differ only in their numbers have the same kind. */

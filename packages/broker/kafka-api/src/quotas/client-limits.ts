@@ -56,7 +56,8 @@ export class ClientLimits {
 
   /**
    * Counts usage against a client's quota in advance, unless the client must be throttled first. A client with no
-   * recent usage may exceed the burst size. Otherwise a request larger than the burst size could never succeed.
+   * recent usage is allowed to exceed the burst size, because otherwise a request that is larger than the burst size
+   * could never succeed.
    */
   tryUse(client: QuotaClient, amount: number): number {
     const quota = this.#rules.find(client)
@@ -68,7 +69,7 @@ export class ClientLimits {
     return this.#wait(account, waitMs, nowMs)
   }
 
-  /** Adds a throttle time that was computed elsewhere to the metrics. */
+  /** Updates the metrics with a throttle time that was computed elsewhere. */
   noteWait(client: QuotaClient, waitMs: number): void {
     const quota = this.#rules.find(client)
     if (quota === undefined) return
@@ -76,7 +77,7 @@ export class ClientLimits {
     this.#accountOf(quota.sharedBy, nowMs).waits.add(waitMs, nowMs)
   }
 
-  /** Returns how much an idle client can use in a burst before it is throttled. */
+  /** Returns the largest burst that a previously idle client is allowed before it is throttled. */
   most(client: QuotaClient): number {
     const quota = this.#rules.find(client)
     return quota === undefined ? Infinity : this.#burst(quota.limit)

@@ -104,7 +104,10 @@ export class ClientQuotas {
     return Math.max(forBytes, Math.min(this.worked.use(client, percentOf(workMs)), this.#windows.lengthMs))
   }
 
-  /** Counts a new connection. Returns 0 if it is allowed. Otherwise returns the delay in ms before it is closed. */
+  /**
+   * Counts a new connection. Returns 0 if the connection is allowed. Otherwise, returns how many milliseconds to wait
+   * before closing it.
+   */
   chargeConnection(address: string): number {
     if (!this.connected.isSet) return 0
     return Math.min(this.connected.tryUse({ user: normalHost(address), clientId: '' }, 1), this.#windows.lengthMs)

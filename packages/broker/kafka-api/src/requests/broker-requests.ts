@@ -35,7 +35,7 @@ export function brokerRequestServer(registry: ApiRegistry, brokersOnly: readonly
   }
 }
 
-/** Requests from brokers have no client connection, so the context has a placeholder. */
+/** Requests from brokers have no client connection, so the context uses a placeholder for the connection. */
 function contextOf(apiVersion: number): RequestContext {
   return {
     connection: brokerConnection,

@@ -3,7 +3,10 @@ import { ApiKey } from '@gregor/protocol'
 import type { Replicas } from '@gregor/replication'
 import { type ClientConnection, CloseConnection } from './request-context.ts'
 
-/** How long a connection to an isolated broker stays open. The time increases, like a client's reconnect backoff. */
+/**
+ * How long a connection to an isolated broker stays open. This time grows the longer the broker is isolated, much like
+ * a client's reconnect backoff.
+ */
 const stayMs = { least: 500, most: 30_000 }
 
 /**
@@ -34,8 +37,8 @@ interface Stay {
   /** When the connection is due to be closed. */
   readonly dueMs: number
   /**
-   * True if the client has produced or fetched on this connection. If such a client requests metadata, it is looking
-   * for a leader, so it is redirected sooner.
+   * True if the client has produced or fetched on this connection. Such a client is redirected sooner, because a
+   * metadata request from it means that it is looking for a leader.
    */
   usedRecords: boolean
 }

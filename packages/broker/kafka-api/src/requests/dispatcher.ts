@@ -31,7 +31,10 @@ export interface PreparedRequest {
   readonly pipelined: boolean
   /** CloseConnection is the only error that this method throws or rejects with. */
   run(): ResponseFrame | Promise<ResponseFrame>
-  /** Called when this response is the next one to be sent. Call `sent` once the socket has accepted it. */
+  /**
+   * Called when this response is the next one to be sent. `sent` must be called once the socket has accepted the
+   * response.
+   */
   leaving?(): void
   sent?(): void
 }

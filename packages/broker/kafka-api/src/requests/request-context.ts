@@ -13,7 +13,7 @@ export interface ClientConnection {
   readonly principal: string
   /** Undefined if the listener does not use SASL. */
   readonly sasl?: SaslSession | undefined
-  /** True if responses may contain placeholders for a `FileSlice`. */
+  /** True if a response may contain placeholders, each of which stands for a `FileSlice`. */
   readonly sendsSlices?: boolean
 }
 

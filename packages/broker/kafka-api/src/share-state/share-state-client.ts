@@ -70,9 +70,9 @@ interface Flight {
 }
 
 /**
- * Sends calls to the share coordinators, which are the leaders of the partitions of __share_group_state. Calls made in
- * one event-loop iteration are batched into one request if they have the same coordinator, group and kind. A call may
- * be delivered more than once.
+ * Sends calls to the share coordinators, which are the leaders of the partitions of __share_group_state. Calls that are
+ * made in the same event-loop iteration are batched into one request if they are of the same kind and are for the same
+ * coordinator and group. A call may be delivered more than once.
  */
 export class ShareStateClient implements ShareStates {
   readonly #ports: Ports
@@ -221,7 +221,7 @@ export class ShareStateClient implements ShareStates {
     for (const call of this.#stranded.splice(0)) this.#enqueue(call)
   }
 
-  /** Stops waiting for a hung coordinator once it has been replaced. */
+  /** Stops waiting for a hung coordinator once another broker has taken over from it. */
   #leadersChanged(): void {
     for (const { broker, calls } of this.#flights) {
       for (const call of calls) {

@@ -50,7 +50,7 @@ async function callEach<Fields, Result>(
   return { results: await Promise.all(results) }
 }
 
-/** Adds states to a response until it is full. The requester must ask again for the remaining states. */
+/** Adds states to a response until the response is full. The requester must ask again for the remaining states. */
 function whileSpaceLeft(): (state: SavedState) => SavedState {
   let space = MESSAGE_BATCHES_MAX
   return (state) => {

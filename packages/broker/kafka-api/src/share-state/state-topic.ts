@@ -3,8 +3,8 @@ import { internalTopics, type MetadataImage } from '@gregor/metadata'
 import type { CreatableTopicInput } from '@gregor/protocol/messages/create-topics'
 
 /**
- * A share partition's state is stored as one record. It can reach about 8 MB if the number of waiting records is at its
- * maximum.
+ * A share partition's state is stored as a single record. That record can grow to about 8 MB when the partition has the
+ * maximum number of waiting records.
  */
 const RECORD_BYTES_MAX = 16 * 1024 * 1024
 
@@ -30,7 +30,10 @@ export function shareGroupStateSpec(settings: BrokerConfigValues): CreatableTopi
   }
 }
 
-/** Explains why __share_group_state cannot be created. Returns undefined if it exists or enough brokers are alive. */
+/**
+ * Explains why __share_group_state cannot be created. Returns undefined if the topic already exists, or if enough
+ * brokers are alive to create it.
+ */
 export function stateTopicProblem(image: MetadataImage, settings: BrokerConfigValues): string | undefined {
   if (image.topicByName(internalTopics.shareGroupState) !== undefined) return undefined
   const alive = [...image.brokers.values()].filter(({ fenced }) => !fenced).length

@@ -106,7 +106,7 @@ export class ClientInstances {
   }
 }
 
-/** After a client's subscription changes, the client may send either request immediately. */
+/** After a client's subscription changes, the client may immediately request its subscription again or push metrics. */
 function newInstance(epoch: number, requested: RequestedMetrics, known: Instance | undefined): Instance {
   const never = Number.NEGATIVE_INFINITY
   const terminating = known?.terminating ?? false

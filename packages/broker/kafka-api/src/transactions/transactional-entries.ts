@@ -40,7 +40,9 @@ export interface TransactionalAppend {
   readonly transactional: readonly TransactionalEntry[]
 }
 
-/** The entries that may be appended, and the outcomes of the rejected entries by index. */
+/**
+ * Holds the entries that may be appended. Also holds the outcome of each rejected entry, keyed by the entry's index.
+ */
 export interface VerifiedEntries {
   readonly entries: readonly AppendEntry[]
   readonly refused: ReadonlyMap<number, AppendOutcome>

@@ -90,7 +90,10 @@ interface PlacedTopic {
   readonly partitions: readonly { readonly partitionIndex: number; readonly slot: number }[]
 }
 
-/** The appends for a subset of a request's markers. It holds one error code for each partition of each marker. */
+/**
+ * Represents the appends for a subset of the markers in a request. The plan holds one error code for each partition of
+ * each marker.
+ */
 class MarkerPlan {
   readonly #ports: TxnMarkerPorts
   readonly #codes: number[] = []

@@ -44,9 +44,10 @@ interface PendingQuery {
  * Verifies that a producer's transaction includes these partitions. Returns a promise only if the coordinator must be
  * queried, which happens once for each partition in a transaction (KIP-890).
  *
- * If another broker leads a partition, the partition normally passes this check, because the append will fail with a
- * leader hint. However, if other partitions need verification, that partition is rejected right away. Otherwise this
- * broker might become its leader during the wait and append the batch without verifying it.
+ * A partition that is led by another broker normally passes this check, because the append will fail with a leader
+ * hint. However, if other partitions need verification, the partition that is led by another broker is rejected right
+ * away. Otherwise, this broker might become that partition's leader while it waits for the coordinator, and would then
+ * append the batch without verifying it.
  *
  * The previous transaction's marker may arrive while the query is in flight. The result could then refer to either
  * transaction, so the query is repeated. The query is also retried for a while if the previous transaction is still

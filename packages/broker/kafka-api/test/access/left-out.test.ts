@@ -48,7 +48,7 @@ describe('topics that the client may not describe', () => {
     expect(brokers).toHaveLength(3)
   })
 
-  test('are omitted from a Metadata v0 response even if no requested topic remains', async () => {
+  test('are omitted from a Metadata v0 response even if the client may not describe any of the requested topics', async () => {
     const harness = await withOrders(topic.read)
     const { topics, brokers } = await harness.call(MetadataApi, 0, {
       topics: [{ name: 'salaries', topicId: ZERO_TOPIC_ID }]
@@ -57,7 +57,7 @@ describe('topics that the client may not describe', () => {
     expect(brokers).toHaveLength(3)
   })
 
-  test('are omitted from DescribeTopicPartitions, including its cursor', async () => {
+  test('are omitted from the DescribeTopicPartitions response and do not appear in its cursor', async () => {
     const harness = await withOrders()
     const ask = () =>
       harness.call(DescribeTopicPartitionsApi, 0, { topics: [], cursor: null, responsePartitionLimit: 1 })
@@ -121,7 +121,7 @@ test('a client sees only the groups that it may describe, or all groups if it ha
   expect((await list()).toSorted()).toEqual(['mine', 'theirs'])
 })
 
-test('a subscription pattern matches only authorized topics, and a group is hidden if it uses an unauthorized topic', async () => {
+test('a subscription pattern matches only topics that the client may access, and a group is hidden if it uses a topic that the client may not access', async () => {
   const harness = await withOrders(topic.read)
   allow(harness, group.read)
   const member = { groupId: 'g', memberId: 'm', memberEpoch: 0, rebalanceTimeoutMs: 1000, topicPartitions: [] }
@@ -225,6 +225,6 @@ test('authorized operations include only those that the client may perform (KIP-
   allow(harness, cluster.alter)
   expect(await ask(8)).toMatchObject({ topics, clusterAuthorizedOperations: bits(7, 8) })
   expect(await ofCluster()).toBe(bits(7, 8))
-  // No denied request was logged.
+  // The log contains no entries about denied requests.
   expect(harness.logger.lines).toEqual([])
 })

@@ -200,7 +200,10 @@ export function* waysOf({ needs }: Case): Generator<readonly Permission[]> {
   }
 }
 
-/** Returns each test case of an API for the oldest and the newest version. A case may limit the version range. */
+/**
+ * Returns the test cases for an API. Each case is returned once for the oldest version and once for the newest. A case
+ * may limit the version range.
+ */
 export function casesOf(
   api: Pick<Api<unknown, unknown, unknown, unknown>, 'key' | 'name' | 'versions'>,
   versions = api.versions

@@ -22,7 +22,7 @@ function start(created: readonly string[] = []) {
     }
   })
   for (const name of created) harness.cluster.addTopic({ name, leaders: [2, 1] })
-  /** Advances the clock and waits for the work that this triggers to finish. */
+  /** Advances the clock and waits until all resulting work has finished. */
   const pass = async (ms: number): Promise<void> => {
     time.advance(ms)
     for (let turn = 0; turn < 20; turn++) await new Promise(setImmediate)

@@ -77,7 +77,7 @@ describe('a delegation token', () => {
     ['an expired token', tokenRecord(token({ expiryMs: 1 })), {}],
     ['a wrong password', tokenRecord(token()), { password: 'guess' }],
     ['a token id sent as a normal user name', tokenRecord(token()), { byToken: false }]
-  ])('%s is rejected like a wrong password', async (_, record, changed) => {
+  ])('%s is rejected in the same way as a wrong password', async (_, record, changed) => {
     const { harness, connect } = await start()
     harness.cluster.replay([record])
     const { errorCode, errorMessage } = await scramLogin(await connect(), { ...byToken, ...changed })
@@ -90,16 +90,19 @@ describe('a delegation token', () => {
   test.each([
     ['is removed', removeTokenRecord(id)],
     ['has its lifetime shortened', tokenRecord(token({ expiryMs: Date.now() + hourMs / 2 }))]
-  ])('keeps its connections open when it is renewed, but closes them when it %s', async (_, record) => {
-    const { harness, connect } = await start()
-    harness.cluster.replay([tokenRecord(token())])
-    const client = await connect()
-    await scramLogin(client, byToken)
-    harness.cluster.replay([tokenRecord(token({ expiryMs: Date.now() + 2 * hourMs }))])
-    expect(await client.call(DescribeDelegationTokenApi, 3, owners)).toMatchObject({ tokens: [] })
-    harness.cluster.replay([record])
-    await client.untilClosed()
-  })
+  ])(
+    'connections that use the token stay open when the token is renewed, but are closed when the token %s',
+    async (_, record) => {
+      const { harness, connect } = await start()
+      harness.cluster.replay([tokenRecord(token())])
+      const client = await connect()
+      await scramLogin(client, byToken)
+      harness.cluster.replay([tokenRecord(token({ expiryMs: Date.now() + 2 * hourMs }))])
+      expect(await client.call(DescribeDelegationTokenApi, 3, owners)).toMatchObject({ tokens: [] })
+      harness.cluster.replay([record])
+      await client.untilClosed()
+    }
+  )
 
   test('cannot be used to create more tokens or to change users', async () => {
     const { harness, connect } = await start()

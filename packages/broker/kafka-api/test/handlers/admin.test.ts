@@ -178,7 +178,7 @@ describe('config changes', () => {
     expect(harness.controller.forwarded.map(({ timeoutMs }) => timeoutMs)).toEqual([30_000, 30_000])
   })
 
-  test("cordoned.log.dirs: the value must be * or list only the broker's own log dirs", async () => {
+  test("cordoned.log.dirs: the value must be either * or a list of the broker's own log dirs", async () => {
     const harness = new Harness()
     const ok = { errorCode: 0, errorMessage: null, resourceType: 2, resourceName: 'flights' }
     const response = { throttleTimeMs: 0, responses: [ok] }
@@ -212,7 +212,7 @@ describe('config changes', () => {
     expect(harness.controller.forwarded[0]!.timeoutMs).toBe(777)
   })
 
-  test('fail for each resource when there is no controller', async () => {
+  test('every resource gets an error when there is no controller', async () => {
     const harness = new Harness()
     harness.controller.reachable = false
     const { responses } = await harness.call(IncrementalAlterConfigsApi, 1, { resources, validateOnly: false })

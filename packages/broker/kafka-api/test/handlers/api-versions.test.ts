@@ -8,7 +8,7 @@ import { Harness } from '../support/harness.ts'
 
 const software: ApiVersionsRequestInput = { clientSoftwareName: 'apache-kafka-java', clientSoftwareVersion: '4.4.0' }
 
-test('lists features in v3 and later, but v3 omits features whose minimum level is 0', async () => {
+test('lists features in v3 and later, although a v3 response omits any feature whose minimum level is 0', async () => {
   const harness = new Harness()
   const at = async (version: number) => await harness.call(ApiVersionsApi, version, software)
   expect((await at(2)).finalizedFeatures).toEqual([])

@@ -94,7 +94,7 @@ describe('committed offsets', () => {
     expect(byName.topics).toMatchObject([{ name: 'flights', partitions: [{ committedOffset: 42 }] }])
   })
 
-  test('are omitted for a deleted topic if the request fetches all offsets and uses topic ids', async () => {
+  test('the offsets of a deleted topic are omitted if the request uses topic ids and asks for all offsets', async () => {
     const harness = await withOffsetsTopic()
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     await harness.call(OffsetCommitApi, 10, commit([{ topicId }]))

@@ -30,7 +30,7 @@ const leader = ({ topics }: MetadataResponse): [number, number] => {
 }
 
 describe('a leader that this broker can no longer reach', () => {
-  test('is not reported, and the response waits for the controller to elect a new leader', async () => {
+  test('is not reported to clients; instead, the response is delayed until the controller elects a new leader', async () => {
     const harness = cluster()
     harness.unreachableBrokers.connectionLost(BrokerId(2), never)
     const requested = Promise.all([ask(harness, 't'), askGroup(harness)])
@@ -42,7 +42,7 @@ describe('a leader that this broker can no longer reach', () => {
     expect(harness.time.timerCount).toBe(0)
   })
 
-  test('is reported again once the controller confirms that it is alive', async () => {
+  test('is reported as the leader again once the controller confirms that it is alive', async () => {
     const harness = cluster()
     harness.unreachableBrokers.connectionLost(
       BrokerId(2),
@@ -52,7 +52,7 @@ describe('a leader that this broker can no longer reach', () => {
     expect(harness.unreachableBrokers.any).toBe(false)
   })
 
-  test('is reported as unavailable if the controller does not decide in time, so that clients retry', async () => {
+  test('is reported as unavailable if the controller does not make a decision in time, which makes clients retry', async () => {
     const harness = cluster()
     harness.unreachableBrokers.connectionLost(BrokerId(2), Promise.resolve(false))
     const requested = Promise.all([ask(harness, 't'), askGroup(harness)])
@@ -63,7 +63,7 @@ describe('a leader that this broker can no longer reach', () => {
     expect(coordinators[0]).toMatchObject({ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, nodeId: -1 })
   })
 
-  test('is not reported even if the client notices the failure before this broker does', async () => {
+  test('is not returned as the leader, even if the client notices the failure before this broker does', async () => {
     const harness = cluster()
     const unreachableBrokers = new UnreachableBrokers({ ...harness.ports, self: BrokerId(1), noticeMs: 10 })
     const settled = unreachableBrokers.awaitDecision(new Set([BrokerId(2)]))

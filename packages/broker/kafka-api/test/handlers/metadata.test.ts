@@ -140,7 +140,7 @@ describe('a topic that does not exist', () => {
     })
   })
 
-  test('auto.create.topics.enable: a topic is not created if the config is false or the client forbids it', async () => {
+  test('auto.create.topics.enable: the topic is not created if this config is false or if the client disallows auto-creation', async () => {
     const harness = new Harness()
     const forbidden = await harness.call(MetadataApi, 13, { ...named('new'), allowAutoTopicCreation: false })
     expect(forbidden.topics[0]!.errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)

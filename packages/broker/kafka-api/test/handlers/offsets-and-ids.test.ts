@@ -37,7 +37,7 @@ describe('ListOffsets', () => {
     [-6, 10, ErrorCode.UNSUPPORTED_VERSION],
     [-6, 11, 0],
     [-7, 11, ErrorCode.UNSUPPORTED_VERSION]
-  ])('handles special timestamp %i in v%i with error code %i', async (timestamp, version, errorCode) => {
+  ])('for special timestamp %i, v%i returns error code %i', async (timestamp, version, errorCode) => {
     const { topics } = await withTopic().call(ListOffsetsApi, version, listing({ partitionIndex: 0, timestamp }))
     expect(topics[0]!.partitions[0]!.errorCode).toBe(errorCode)
   })

@@ -36,7 +36,7 @@ function unfence(harness: Harness, id: number): void {
   harness.cluster.replay([{ type: 'brokerFencing', brokerId: BrokerId(id), brokerEpoch: epoch, ...state }])
 }
 
-/** Broker 2 comes up and leads all its partitions. */
+/** Brings up broker 2 and makes it the leader of all of its partitions. */
 function broker2Serves(harness: Harness): void {
   harness.cluster.addBroker({ id: 2, fenced: true })
   unfence(harness, 2)
@@ -84,7 +84,7 @@ describe.each(Object.entries(queries))('while brokers are starting, %s', (_api, 
     expect(harness.time.timerCount).toBe(0)
   })
 
-  test('also waits if this broker is still starting when it finds that the leader is down', async () => {
+  test('also waits if this broker is itself still starting at the time it learns that the leader is down', async () => {
     const harness = new Harness({ brokers: [{ id: 1 }, { id: 2 }] })
     for (const name of ['of-2', '__consumer_offsets']) harness.cluster.addTopic({ name, leaders: [2], replicas: [2] })
     harness.cluster.fence(1, -1)

@@ -97,7 +97,7 @@ describe('a topic that the client is not authorized to access', () => {
     expect(await offsets(harness)).toEqual([['salaries', 5, 0]])
   })
 
-  test('hides the members of any group that uses the topic', async () => {
+  test('the members of any group that uses the topic are hidden from the client', async () => {
     const { harness } = await start()
     expect((await join(harness)).assignment?.topicPartitions).toHaveLength(2)
     const operations = [group.read, group.delete, group.describe].reduce(

@@ -94,7 +94,7 @@ describe('the coordinator of a transactional id', () => {
     expect(configs).toMatchObject({ 'cleanup.policy': 'compact', 'min.insync.replicas': '1' })
   })
 
-  test('is advertised with transaction.version 2', async () => {
+  test('the broker advertises transaction.version 2', async () => {
     const { finalizedFeatures } = await new Harness().call(ApiVersionsApi, 4, {
       clientSoftwareName: 'test',
       clientSoftwareVersion: '1'

@@ -32,7 +32,7 @@ test('ACL requests return SECURITY_DISABLED for each entry', async () => {
   expect(filterResults).toEqual([{ ...refused, matchingAcls: [] }])
 })
 
-test('a non-SASL listener rejects delegation token requests and echoes the owner', async () => {
+test('a non-SASL listener rejects delegation token requests and echoes the token owner in the response', async () => {
   const owner = { ownerPrincipalType: 'User', ownerPrincipalName: 'o' }
   const request = { renewers: [], maxLifetimeMs: -1 }
   const notAllowed = { errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, principalType: 'User', tokenId: '' }

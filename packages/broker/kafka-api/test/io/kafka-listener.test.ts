@@ -262,7 +262,7 @@ describe('bad input', () => {
     await client.untilClosed()
   })
 
-  test('an ApiVersions request gets the list of supported versions if its own version is too new', async () => {
+  test('an ApiVersions request with a version that is too new gets the list of supported versions in response', async () => {
     const { port } = await start()
     const client = await connect(port)
     client.socket.write(header(18, 77))
@@ -274,7 +274,7 @@ describe('bad input', () => {
     ).toBe(0)
   })
 
-  test('an acks=0 request gets no response, but closes the connection if it fails', async () => {
+  test('an acks=0 request gets no response, but the connection is closed if the request fails', async () => {
     const { harness, port } = await start()
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const client = await connect(port)

@@ -41,7 +41,7 @@ describe('the connection of a client that has exceeded its quota', () => {
     topicData: [{ topicId, partitionData: [{ index: 0, records: batchOf(['a']) }] }]
   })
 
-  test('is not read until the throttle time has passed, while other connections are served', async () => {
+  test('is not read until the throttle time has passed, but other connections are still served', async () => {
     const { harness, topicId, connect } = await start('user', 'producer_byte_rate', 1)
     const [muted, other] = [await connect(), await connect()]
     const { throttleTimeMs } = await muted.call(ProduceApi, 13, produceTo(topicId))

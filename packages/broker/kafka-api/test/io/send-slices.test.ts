@@ -77,7 +77,7 @@ describe('a socket that sends file slices', () => {
     expect(failures).toEqual(['a segment file is shorter than expected'])
   })
 
-  test('fails the write if the client disconnects, and does not blame the file', async () => {
+  test('fails the write if the client disconnects, but does not report a file error', async () => {
     const { broker, client, failures } = await connected()
     broker.write(sliceIn(sending, 0, 8_000_000))
     const written = new Promise((resolve) => broker.write(sliceIn(sending, 0, 8_000_000), resolve))

@@ -16,7 +16,7 @@ test("the default limit covers the memory budgets plus Node's own overhead", () 
 })
 
 describe('fetch responses', () => {
-  test('get all the memory that they request if the amount is small, and otherwise get a sixteenth of the free memory', () => {
+  test('get all the memory that they ask for if they ask for a small amount, and get one sixteenth of the free memory otherwise', () => {
     const { shares, one, other } = connections()
     expect(one.tryRead(1000, 2000)).toBe(2000)
     expect(other.tryRead(1000, 50 * mebibyte)).toBe(Math.floor((64 * mebibyte - 2000) / 16))
@@ -56,7 +56,7 @@ describe('fetch responses', () => {
     expect(other.tryBatch(50 * mebibyte)).toBe(true)
   })
 
-  test('release unused memory as soon as their records are read', () => {
+  test('any reserved memory that a response does not need is released as soon as its records have been read', () => {
     const { shares, one } = connections()
     one.tryRead(1, 3 * mebibyte)
     one.recordsRead(10)

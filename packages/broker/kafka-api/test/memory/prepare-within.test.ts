@@ -6,7 +6,10 @@ import { prepareWithin } from '../../src/memory/prepare-within.ts'
 const mebibyte = 1024 * 1024
 const rules: BatchRules = { needsKeys: true, timestamps: undefined, compression: undefined }
 
-/** Fakes a batch that decompresses to `unpackedBytes`. Each call saves the size limit and the pool's usage. */
+/**
+ * Fakes a batch that decompresses to `unpackedBytes`. Each attempt to prepare the batch records the size limit and how
+ * much of the pool is in use.
+ */
 function setUp(unpackedBytes: number) {
   const requests = new MemoryPool({ bytesMax: 96 * mebibyte })
   const tries: { readonly bound: number; readonly used: number }[] = []

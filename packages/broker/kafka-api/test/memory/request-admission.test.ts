@@ -41,7 +41,7 @@ describe('a request with records', () => {
     expect(one.admits(produce(5000), true)).toBe(true)
   })
 
-  test('reports how long it has held memory while it is incomplete', () => {
+  test('reports how long it has been holding memory, until it has been fully received', () => {
     const { time, one } = twoConnections()
     one.admits(produce(400), true)
     time.advance(1500)
@@ -68,7 +68,7 @@ describe('a small request without records', () => {
   })
 })
 
-test('the frame reader handles any request whose size is unknown or invalid', () => {
+test('a request whose size is unknown or invalid is left to the frame reader', () => {
   const { one, shares } = twoConnections()
   expect(one.admits({ nextBytes: undefined, nextApiKey: 0 }, true)).toBe(true)
   expect(shares.requests.usedBytes).toBe(0)

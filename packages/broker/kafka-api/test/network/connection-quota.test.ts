@@ -80,7 +80,7 @@ describe('the connection quota', () => {
       expect(admitted(external)).toEqual({ delayMs: 0 })
     })
 
-    test("the listener's own limits apply even if it is exempt from the broker-wide limits", () => {
+    test("a listener's own limits apply even if the listener is exempt from the broker-wide limits", () => {
       const { of } = start({ [ownMax]: '2' }, { 'max.connections': 0 })
       const external = of('EXTERNAL', true)
       const responses = [admitted(external), admitted(external), admitted(external)]

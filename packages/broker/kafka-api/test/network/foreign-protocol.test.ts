@@ -5,7 +5,7 @@ const admin = 'http://10.0.0.1:9644'
 const seen = (bytes: string, adminUrl: string | undefined = admin) =>
   foreignProtocol(Buffer.from(bytes, 'latin1').subarray(0, 4), adminUrl)
 
-test('a TLS hello is distinguished from a size field and gets a fatal alert', () => {
+test('a TLS hello is not mistaken for a size field, and gets a fatal alert in response', () => {
   const hello = seen('\x16\x03\x01\x00')
   expect(hello?.what).toContain('TLS hello')
   expect(hello?.what).toContain('security.protocol=PLAINTEXT')

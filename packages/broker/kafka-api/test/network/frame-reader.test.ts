@@ -24,7 +24,7 @@ describe('FrameReader', () => {
   )
   const whole = ['first request', 'second  ', 'x'.repeat(300)]
 
-  test('splits frames that arrive in one chunk', () => {
+  test('separates multiple frames that arrive in the same chunk', () => {
     const reader = new FrameReader(MAX)
     reader.push(stream)
     expect(drain(reader)).toEqual(whole)

@@ -6,7 +6,7 @@ const windows = { count: 11, lengthMs: 1000 }
 describe('RecentUse', () => {
   // These numbers come from Apache Kafka's ClientQuotaManagerTest. 6300 bytes in 10.5 s is 600 bytes per second, and
   // the quota is 500.
-  test('throttles a client until its burst is no longer in the measured windows', () => {
+  test('throttles a client until its burst has aged out of the measurement windows', () => {
     const use = new RecentUse(windows)
     let nowMs = 5000
     const step = (amount: number, ms: number): number => {

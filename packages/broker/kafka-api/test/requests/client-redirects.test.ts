@@ -44,7 +44,7 @@ test("an isolated broker closes a producer's connection as soon as the producer 
   expect(closingTimes('cut-off', [ApiKey.Produce, ApiKey.Metadata]).slice(0, 3)).toEqual([0, 100, 200])
 })
 
-test('a client is refused for 1.5 s after it asks for a leader, but other clients can still connect', () => {
+test("after a client asks for a leader, that client's connections are rejected for 1.5 s, but other clients can still connect", () => {
   let nowMs = 0
   const clock = { monotonicMs: () => nowMs, wallMs: () => nowMs }
   const redirects = new ClientRedirects({ replicas: { isolation: () => 'cut-off' }, clock })

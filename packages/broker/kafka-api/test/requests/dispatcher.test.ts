@@ -181,7 +181,7 @@ test('simultaneous requests from many clients are time-sliced, but requests that
   expect(handled).toHaveLength(101)
 })
 
-test.each([true, false])('a request is marked if its handler throws (synchronously: %s)', async (now) => {
+test.each([true, false])('hasThrown is set on a request if its handler throws (synchronously: %s)', async (now) => {
   const request = dispatcherOf(failing(new Error('a bug'), now)).prepare(heartbeat)
   expect(request.hasThrown).toBe(false)
   await expect(async () => request.run()).rejects.toThrow('a bug')

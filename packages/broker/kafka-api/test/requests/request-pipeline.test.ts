@@ -96,7 +96,7 @@ describe('the pooled buffer of a request', () => {
     expect(pool.idleBytes).toBe(0)
   })
 
-  test('is not reused when the connection closes before the request has completed', () => {
+  test('is not reused if the connection closes before the request has completed', () => {
     const { story, pool } = storyWith('p1')
     story.pipeline.abort()
     expect(pool.idleBytes).toBe(0)
@@ -139,7 +139,7 @@ describe('order', () => {
     expect(story.events).toEqual(['started p1', 'started p2', 'sent p1', 'sent p2', 'started a', 'sent a', 'ready'])
   })
 
-  test('a request keeps its position in the order even if it has no response', async () => {
+  test('responses stay in order even if one of the requests has no response', async () => {
     const story = new Story().take('q', 'a')
     await story.answer('q')
     await story.answer('a')

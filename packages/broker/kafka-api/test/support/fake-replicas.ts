@@ -132,7 +132,7 @@ export class FakeReplicas implements Replicas {
     ]
   })
 
-  /** A transaction is open from a producer's first transactional batch until the next marker. */
+  /** A transaction starts with a producer's first transactional batch and stays open until the next marker. */
   transactionOf: Replicas['transactionOf'] = (topicId, partition, { producerId, producerEpoch }) => {
     const refusal = this.refusals.get(`${topicId}-${partition}`)
     const open = this.openTransactions.get(`${topicId}-${partition} ${producerId}`) === producerEpoch

@@ -49,7 +49,7 @@ export class TokenProvider {
     return JSON.stringify({ keys: await Promise.all(keys) })
   }
 
-  /** Builds the response to a token request. The audience is the requested scope. */
+  /** Builds the response to a token request. The requested scope is used as the token's audience. */
   async #granted(request: IncomingMessage): Promise<string> {
     const scope = new URLSearchParams(await text(request)).get('scope')
     return JSON.stringify({ access_token: await this.token({ aud: scope }), token_type: 'Bearer', expires_in: 3600 })

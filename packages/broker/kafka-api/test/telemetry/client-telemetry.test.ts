@@ -116,7 +116,7 @@ const rate: Told = {
 }
 
 describe('GetTelemetrySubscriptions', () => {
-  test('assigns an id and an interval but requests no metrics if there is no subscription', () => {
+  test('assigns an id and an interval, but does not request any metrics if there is no subscription', () => {
     const response = ask()
     expect(response).toMatchObject({
       errorCode: 0,
@@ -164,12 +164,15 @@ describe('pushed client data', () => {
     })
   })
 
-  test.each(Object.entries(CompressionCodec))('is accepted when compressed with %s', (_, codec) => {
-    expect(client()([], { metrics: compress(codec, metricsData([sent])), compressionType: codec })).toBe('NONE')
-    expect(metrics.ofClients()).toEqual({ 'org_apache_kafka_producer_record_send_total{}': 5 })
-  })
+  test.each(Object.entries(CompressionCodec))(
+    'a telemetry push is accepted when it is compressed with %s',
+    (_, codec) => {
+      expect(client()([], { metrics: compress(codec, metricsData([sent])), compressionType: codec })).toBe('NONE')
+      expect(metrics.ofClients()).toEqual({ 'org_apache_kafka_producer_record_send_total{}': 5 })
+    }
+  )
 
-  test('is rejected before the interval has passed, unless the client is terminating', () => {
+  test('a telemetry push is rejected if it arrives before the push interval has elapsed, unless the client is terminating', () => {
     const push = client()
     expect(push([sent])).toBe('NONE')
     time.advance(999)
@@ -179,7 +182,7 @@ describe('pushed client data', () => {
     expect(push([sent])).toBe('INVALID_REQUEST')
   })
 
-  test('is rejected after a subscription change until the client resubscribes', () => {
+  test('is rejected from the time the subscription changes until the client resubscribes', () => {
     const push = client()
     expect(push([sent])).toBe('NONE')
     subscribe({ metrics: 'org.apache.kafka.consumer.' })
@@ -188,7 +191,7 @@ describe('pushed client data', () => {
     expect(ask(push.instanceId).errorCode).toBe(ErrorCode.THROTTLING_QUOTA_EXCEEDED)
   })
 
-  test('telemetry.max.bytes: a push is rejected if it is too large, before or after decompression', () => {
+  test('telemetry.max.bytes: a push is rejected if either its compressed size or its decompressed size exceeds the limit', () => {
     start({ 'telemetry.max.bytes': 1000 })
     subscribe({ metrics: '*' })
     expect(client()([], { metrics: Buffer.alloc(1001) })).toBe('TELEMETRY_TOO_LARGE')
@@ -198,7 +201,7 @@ describe('pushed client data', () => {
     expect(ask().telemetryMaxBytes).toBe(1000)
   })
 
-  test('is rejected if it is malformed', () => {
+  test('a malformed telemetry push is rejected', () => {
     expect(client()([], { metrics: Buffer.from('rubbish') })).toBe('INVALID_RECORD')
     expect(client()([], { compressionType: 9 })).toBe('UNSUPPORTED_COMPRESSION_TYPE')
     expect(client()([], { clientInstanceId: ZERO_TOPIC_ID })).toBe('INVALID_REQUEST')

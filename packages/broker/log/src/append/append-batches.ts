@@ -21,7 +21,10 @@ import { checkWritable } from './check-writable.ts'
 
 const NO_APPEND_TIME = TimestampMs(-1)
 
-/** Validates, stamps and appends the batches of a client or coordinator. Either all batches are appended or none. */
+/**
+ * Validates, stamps and appends batches from a client or a coordinator. Either all of the batches are appended, or none
+ * of them are.
+ */
 export function appendAsLeader(
   state: LogState,
   services: LogServices,
@@ -114,7 +117,7 @@ function appendBatch(state: LogState, services: LogServices, source: Buffer, hea
   state.diskSpace.append(sizeBytes)
   services.cacheBudget.account(state)
   const epochStart = Offset(Math.max(baseOffset, state.logStartOffset))
-  // If a leader starts an epoch in an empty log, the epoch is not saved until the first batch is appended.
+  // If a leader starts an epoch while its log is empty, the epoch is not saved until the first batch is appended.
   const isFirst = state.logEndOffset === 0
   if (state.epochs.assign(LeaderEpoch(header.leaderEpoch), epochStart) || isFirst) state.epochsChanged = true
   const aborted = trackProducer(state.producers, source, header)

@@ -7,9 +7,9 @@ import type { AppendRefusal } from '../types.ts'
 const QUICK_BYTES_MAX = 256 * 1024
 
 /**
- * Returns the record-level work that the log config requires, if any. The work can be a key check in a compacted log,
- * recompression, or a timestamp check when the header is not enough. Most topics need no such work, so their records
- * are never decoded.
+ * Returns the per-record work that the log config requires, if any. This can mean checking the keys in a compacted log,
+ * recompressing the records, or checking their timestamps if the header alone cannot prove that they are valid. Most
+ * topics need no such work, so their records are never decoded.
  */
 export function batchRules(header: BatchHeader, config: LogConfig, wallMs: number): BatchRules | undefined {
   const needsKeys = isCompacted(config)
@@ -33,8 +33,8 @@ function isTimely({ baseTimestamp, maxTimestamp, count }: BatchHeader, config: L
 }
 
 /**
- * Prepares a small batch synchronously. Preparing a large batch would block the event loop, so the function instead
- * returns an error that contains the rules. The caller then prepares that batch in another thread.
+ * Prepares a small batch synchronously. Preparing a large batch would block the event loop, so for a large batch the
+ * function returns an error that contains the rules. The caller then prepares that batch in another thread.
  */
 export function prepareQuickly(records: Buffer, header: BatchHeader, rules: BatchRules): Result<Buffer, AppendRefusal> {
   const { compression } = rules

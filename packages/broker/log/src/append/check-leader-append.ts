@@ -23,7 +23,7 @@ export interface CheckedBatches {
   readonly repeated?: ProducerBatch
 }
 
-/** Validates the records of a client or coordinator, and checks that the log currently accepts appends. */
+/** Validates records that come from a client or a coordinator, and checks that the log currently accepts appends. */
 export function checkLeaderAppend(
   state: LogState,
   services: LogServices,
@@ -89,7 +89,7 @@ function checkOwnBatch(
   const maxMessageBytes = state.config['max.message.bytes']
   // Transaction markers are exempt, because a rejected marker would block read_committed consumers forever.
   if (header.sizeBytes > maxMessageBytes && !isControl(header.attributes)) {
-    const message = `the record batch has ${header.sizeBytes} bytes; max.message.bytes of the topic is ${maxMessageBytes}`
+    const message = `the record batch is ${header.sizeBytes} bytes, but the topic's max.message.bytes is ${maxMessageBytes}`
     return { code: ErrorCode.MESSAGE_TOO_LARGE, message }
   }
   if (!hasValidCrc(records, header.position)) {

@@ -101,7 +101,10 @@ function isKept(bytes: Buffer, record: SkimmedRecord, header: BatchHeader, rules
   return record.valueBytes >= 0 || leftAlone || nowMs < (horizonIn(header) ?? Infinity)
 }
 
-/** Returns the delete horizon for tombstones. It is set by the pass that removes the older values (KIP-534). */
+/**
+ * Returns the delete horizon for tombstones. The horizon is set by the compaction pass that removes the older values
+ * (KIP-534).
+ */
 function horizonOf(kept: readonly SkimmedRecord[], header: BatchHeader, rules: CleaningRules): number | undefined {
   const known = horizonIn(header)
   if (known !== undefined || rules.leftAlone || header.lastOffset >= rules.newest.upTo) return known
@@ -118,7 +121,10 @@ const newHorizon = ({ nowMs, deleteRetentionMs }: CleaningRules): number =>
 const mustStay = (header: BatchHeader, rules: CleaningRules): boolean =>
   rules.isProducersNewest(header) || header.lastOffset + 1 === rules.endOffset
 
-/** Drops the batch. Its header is kept if it holds the producer's last sequence or the end offset of the pass. */
+/**
+ * Drops the batch's records. The batch header is kept if it holds the producer's last sequence or the end offset of the
+ * compaction pass.
+ */
 function withoutRecords(batch: Buffer, header: BatchHeader, rules: CleaningRules): Buffer | undefined {
   if (!mustStay(header, rules)) return undefined
   if (header.count === 0) return batch

@@ -28,7 +28,10 @@ const BACKOFF_MS_MIN = 100
 /** The backoff after the compaction of a log has failed. */
 const FAILURE_BACKOFF_MS = 300_000
 
-/** Compacts the logs of a log dir one at a time, dirtiest first. A log is checked only if it changed or is due. */
+/**
+ * Compacts the logs in a log dir one at a time, dirtiest first. A log is checked only if it has changed or is due for a
+ * check.
+ */
 export class LogCleaner {
   readonly #options: LogCleanerOptions
   readonly #throttler: Throttler
@@ -134,7 +137,7 @@ export class LogCleaner {
     const due = [...this.#dueMs].filter(([, dueMs]) => dueMs <= nowMs)
     for (const [log] of due) {
       if (this.#closed) return undefined
-      // If a change is reported after this point, it schedules another check.
+      // Any change that is reported after this point schedules another check.
       this.#dueMs.delete(log)
       const plan = await log.planCompaction()
       if (plan === undefined) continue

@@ -22,7 +22,10 @@ export class Throttler {
     this.#rate = new ByteRate(bytesPerSecond, this.#sliceStartMs)
   }
 
-  /** Wakes any caller that is sleeping under the old rate. At a low rate, the sleep could otherwise last days. */
+  /**
+   * Wakes any caller whose sleep was based on the old rate. If that rate was low, the sleep could otherwise last for
+   * days.
+   */
   set bytesPerSecond(bytes: number) {
     if (bytes === this.#rate.bytesPerSecond) return
     this.#rate.setRate(bytes, this.#clock.monotonicMs())

@@ -6,7 +6,7 @@ export class TransactionsInPass {
   /** Aborted transactions by producer id, in ascending order. */
   readonly #abortedOf = new Map<number, AbortedTransaction[]>()
   readonly #byMarker = new Map<number, AbortedTransaction>()
-  /** The producers whose current transaction has had records in this pass so far. */
+  /** The producers for which this pass has already seen records from the current transaction. */
   readonly #withRecords = new Set<number>()
 
   constructor(aborted: readonly AbortedTransaction[]) {

@@ -10,7 +10,7 @@ import { indexMaxTimestamp, type Segment } from '../segment/segment.ts'
 import type { RunningPass } from './compaction-pass.ts'
 import type { Throttler } from './throttler.ts'
 
-/** The number of bytes to write between syncs. Flushing them may delay other syncs on the same disk. */
+/** The number of bytes to write between syncs. Flushing these bytes may delay other syncs on the same disk. */
 const SYNC_BYTES = 4 * 1024 * 1024
 
 interface CleaningOptions {

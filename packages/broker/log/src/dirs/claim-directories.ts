@@ -73,8 +73,8 @@ async function claim(
 }
 
 /**
- * Uses the LevelDB lock to detect a running broker of an earlier version, because its pid lock is invisible from other
- * containers.
+ * Uses the LevelDB lock to detect a broker that is running an earlier version. Such a broker also holds a pid lock, but
+ * that lock is invisible from other containers.
  */
 async function rejectEarlierVersion({ metadataDirectory, locks, fileSystem }: ClaimDirectoriesOptions): Promise<void> {
   const path = join(metadataDirectory, METADATA_LOG_LOCK)

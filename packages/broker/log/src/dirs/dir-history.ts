@@ -73,7 +73,10 @@ export class DirHistory {
     })
   }
 
-  /** Call this when all dirs are online and no log has two copies. A failure is harmless and is only logged. */
+  /**
+   * Call this when all dirs are online and no log exists in more than one dir. If the call fails, the error is only
+   * logged, because the failure is harmless.
+   */
   forgetMissed(logger: Logger): Promise<void> {
     const changing = this.#change((marks) => {
       for (const dir of this.dirsWith('missed')) marks.delete(lineOf('missed', dir))

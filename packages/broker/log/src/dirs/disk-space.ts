@@ -79,7 +79,7 @@ export class DiskSpace {
     this.#unwrittenBytes -= bytes
   }
 
-  /** Subtracts bytes that are about to be written. */
+  /** Subtracts the bytes that are about to be written from the free space. */
   take(bytes: number): void {
     this.#freeBytes -= bytes
     if (this.#freeBytes < this.#options.reservedBytes) this.#updateState()
@@ -115,7 +115,7 @@ export class DiskSpace {
   }
 
   #explainFull(): string {
-    return `the disk of ${this.#options.path} is full, or a quota is used up, and earlier records are waiting for space; free some space, or shorten the retention of topics, and try again`
+    return `earlier records are waiting for space because the disk of ${this.#options.path} is full or a quota is used up; free some space or shorten topic retention, and then try again`
   }
 
   #explain(state: string): string {

@@ -36,7 +36,9 @@ function holdsAllOf({ state: old }: LogCopy, again: LogCopy): boolean {
   return known?.epoch === lastEpoch && known.endOffset >= logEndOffset
 }
 
-/** Whether the same leader wrote both copies up to the same offset. If so, they have the same records. */
+/**
+ * Whether both copies were written by the same leader and end at the same offset. If so, they have the same records.
+ */
 export function isSameLog(one: LogCopy['state'], other: LogCopy['state']): boolean {
   const isEqual = one.logStartOffset === other.logStartOffset && one.logEndOffset === other.logEndOffset
   return isEqual && lastEpochOf(one) === lastEpochOf(other)

@@ -77,7 +77,9 @@ export interface FoundLogDir {
   readonly isEmpty: boolean
   /** The broker epoch at the last clean shutdown, or undefined if the shutdown was unclean. */
   readonly cleanEpoch: number | undefined
-  /** The topic id of each partition in the dir, if known, by directory name. */
+  /**
+   * Maps the directory name of each partition in this log dir to its topic id, or to undefined if the id is not known.
+   */
   readonly unopened: Map<string, string | undefined>
   readonly futures: ReadonlyMap<string, FutureDirectory>
   readonly saved: Map<string, SavedOffsets>
@@ -98,7 +100,10 @@ export class LogDir implements LogHost {
   readonly lock: DirectoryLock
   readonly diskSpace: DiskSpace
   readonly cleanEpoch: number | undefined
-  /** Moves into this log dir that the previous run did not finish. The key is the partition directory name. */
+  /**
+   * The replica moves into this log dir that were left unfinished by the previous run. The map is keyed by partition
+   * directory name.
+   */
   readonly futures: Map<string, FutureDirectory>
   readonly flusher: FlushScheduler
   readonly journal: Journal
@@ -193,7 +198,7 @@ export class LogDir implements LogHost {
     return this.#logs.size + this.#unopened.size + this.#expected.size
   }
 
-  /** Lists the partitions that were found at startup with a topic id and have not been opened yet. */
+  /** Lists the partitions that had a topic id when they were found at startup and that have not been opened yet. */
   get unopened(): LogIdentity[] {
     const identities: LogIdentity[] = []
     for (const [name, topicId] of this.#unopened) {
@@ -222,7 +227,10 @@ export class LogDir implements LogHost {
     return this.#logs.get(name)?.identity.topicId ?? this.#unopened.get(name)
   }
 
-  /** Renames the directory of an earlier topic with the same name, in case that topic was deleted by mistake. */
+  /**
+   * If an earlier topic with the same name left a directory behind, renames that directory. It is kept in case the
+   * earlier topic was deleted by mistake.
+   */
   async setAsideSameName(name: string, identity: LogIdentity): Promise<void> {
     const topicId = this.topicIdOf(name)
     if (topicId === undefined || topicId === identity.topicId) return
@@ -379,7 +387,10 @@ export class LogDir implements LogHost {
     return this.#checkpoints.get(name)?.cleanedOffset
   }
 
-  /** Creates the directory that receives a log from another log dir. Resolves with the directory's path. */
+  /**
+   * Creates the destination directory for a log that is being moved here from another log dir. Resolves with the path
+   * of the new directory.
+   */
   async createFuture({ name, topicId }: { readonly name: string; readonly topicId: TopicId }): Promise<string> {
     const { fileSystem, random, impatient } = this.#context.services
     const directory = join(this.path, futureDirectory(name, Buffer.from(random.bytes(16)).toString('hex')))
@@ -403,7 +414,10 @@ export class LogDir implements LogHost {
     if (!this.has(name)) await this.#checkpoints.forget(name)
   }
 
-  /** Durably takes over a log that was copied from another dir. Call `adopt` once the old dir has released it. */
+  /**
+   * Takes over a log that was copied from another dir, and makes the change durable. Call `adopt` after the old dir has
+   * released the log.
+   */
   async receive(
     name: string,
     copy: { readonly directory: string; readonly topicId: TopicId; readonly offsets: SavedOffsets }
@@ -412,7 +426,7 @@ export class LogDir implements LogHost {
     await this.#checkpoints.put(name, copy.offsets)
     await files.forgetDirectory(copy.directory)
     await fileSystem.rename(copy.directory, join(this.path, name))
-    // If the source dir fails from here on, the log can be opened in this dir.
+    // If the source dir fails after this point, the log can still be opened in this dir.
     this.#unopened.set(name, copy.topicId)
     await fileSystem.syncDirectory(this.path)
   }
@@ -447,7 +461,7 @@ export class LogDir implements LogHost {
     return { path: this.path, failure: this.failure, freeBytes, totalBytes, logs: this.logs }
   }
 
-  /** Fails all logs immediately after a disk failure. Nothing more is written. */
+  /** Called after a disk failure. Immediately marks all logs as failed, and nothing more is written. */
   takeOffline(failure: LogDirOfflineError): void {
     const { settings, services } = this.#context
     const { logs } = this
@@ -483,7 +497,7 @@ export class LogDir implements LogHost {
 
   /**
    * Writes the checkpoints and the clean-shutdown marker after the logs are closed. The marker applies to all logs in
-   * the dir, so it is omitted if any log has failed or has not been checked since the last crash.
+   * the dir. It is therefore omitted if any log has failed, or if any log has not been checked since the last crash.
    */
   async #leaveClean(brokerEpoch: number): Promise<void> {
     const { fileSystem, logger } = this.#context.services

@@ -31,9 +31,9 @@ export interface OpenedLogDirs {
 }
 
 /**
- * Locks the log dirs and reads their checkpoints. A dir with a failed disk is skipped with a warning. Startup fails if
- * no usable dir is left, or if the dir with the metadata log has failed. Startup also fails if another process has
- * locked a dir, since that is a temporary condition or a misconfiguration rather than a disk failure.
+ * Locks the log dirs and reads their checkpoints. A dir on a failed disk is skipped with a warning. Startup fails if no
+ * usable dir is left, or if the dir that holds the metadata log has failed. Startup also fails if another process has
+ * locked a dir. Such a lock indicates a temporary condition or a misconfiguration, not a disk failure.
  */
 export async function openLogDirs(context: LogDirContext): Promise<OpenedLogDirs> {
   const { settings, services, watch } = context
@@ -110,7 +110,7 @@ async function lockAndRead(path: string, { settings, services }: LogDirContext):
   }
 }
 
-/** Whether a file with this name is expected even on a disk that the broker has never used. */
+/** Returns true if a file with this name can be expected on any disk, even one that the broker has never used. */
 function isHousekeepingFile(name: string): boolean {
   return name.startsWith(LOCK_FILE) || name === 'lost+found' || name === BROKERS_DIRECTORY
 }
@@ -146,7 +146,10 @@ async function listFutures(fileSystem: FileSystem, dir: string): Promise<Map<str
   return futures
 }
 
-/** Returns the log dirs that are now empty or missing from `log.dirs` but may have held logs that are needed. */
+/**
+ * Returns the log dirs that may have held logs that are still needed, but that are now empty or no longer listed in
+ * `log.dirs`.
+ */
 function goneDirs(history: DirHistory, { directories, logger }: LogSettings): LogDirOfflineError[] {
   const lost = history
     .dirsWith('lost')

@@ -25,8 +25,8 @@ export class Placement {
   }
 
   /**
-   * Picks the requested dir, or else the least used one. A cordoned dir is used only as a last resort for a manually
-   * assigned replica.
+   * Picks the requested dir, or else the least used one. A cordoned dir is a last resort, and is used only for a
+   * replica that was assigned manually.
    */
   choose(dirs: readonly LogDir[], name: string): LogDir | undefined {
     const wanted = this.#wanted.get(name)

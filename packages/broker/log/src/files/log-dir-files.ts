@@ -26,12 +26,14 @@ export interface LogDirFilesOptions {
 export interface LogDirFiles {
   readonly fileSystem: FileSystem
   readonly watch: LogDirWatch
-  /** If an operation fails for lack of disk space, memory or file descriptors, retries it until a deadline. */
+  /**
+   * Retries operations that fail for lack of disk space, memory or file descriptors. The retries stop at a deadline.
+   */
   readonly retry: ShortageRetry
   readonly dirOf: (path: string) => string | undefined
   /**
-   * Log directories in which operations fail instead of waiting for disk space. The caller retries its entire task.
-   * Between attempts, other tasks can use the log, so retention gets a chance to free space.
+   * The log directories in which operations fail instead of waiting for disk space. After such a failure, the caller
+   * retries its entire task. Between attempts, other tasks can use the log, so retention gets a chance to free space.
    */
   readonly impatient: Set<string>
 }

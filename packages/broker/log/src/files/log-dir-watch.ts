@@ -5,14 +5,20 @@ import { type FileOperation, type OperationWrapper, wrapFile, wrapFileSystem } f
 /** These errors affect only one path. For example, deleting a log's directory does not take its log dir offline. */
 const NAME_CODES: ReadonlySet<string> = new Set(['ENOENT', 'ENOTDIR', 'EISDIR', 'EEXIST', 'ENOTEMPTY', 'ENAMETOOLONG'])
 
-/** These read-only operations never fail a log dir, because one bad sector does not mean that the disk has failed. */
+/**
+ * An error in one of these read-only operations never takes a log dir offline, because one bad sector does not mean
+ * that the disk has failed.
+ */
 const HARMLESS_KINDS: ReadonlySet<FileOperation['kind']> = new Set(['read', 'look', 'close'])
 
 export function isDiskFailure(error: unknown): boolean {
   return isLastingError(error) && !NAME_CODES.has(errorCode(error)!)
 }
 
-/** Whether a startup error makes a log dir unusable. A temporary error, such as a full disk, aborts startup instead. */
+/**
+ * Whether an error during startup means that the log dir is unusable. A temporary error, such as a full disk, does not.
+ * It aborts startup instead.
+ */
 export function isUnusable(error: unknown): boolean {
   if (error instanceof DirectoryLockedError) return false
   return error instanceof LogDirOfflineError || isLastingError(error)

@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import type { FileSystem } from '@gregor/base'
 import type { DirectorySurvey, SurveyedFile, SurveyedDirectory } from './surveyed-files.ts'
 
-/** Prefetches directories using any `FileSystem` implementation, such as a simulated one. */
+/** Prefetches directories. It works with any `FileSystem` implementation, including a simulated one. */
 export function surveyBy(fileSystem: FileSystem, headBytesMax = 4096): DirectorySurvey {
   const fileAt = async (path: string): Promise<SurveyedFile> => {
     const found = await fileSystem.stat(path)

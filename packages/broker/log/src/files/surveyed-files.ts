@@ -27,7 +27,7 @@ interface Queue {
 }
 
 /**
- * Serves reads of a log's directory from prefetched data while the log is being opened. Opening a log takes about
+ * While a log is being opened, serves reads of the log's directory from prefetched data. Opening a log takes about
  * twenty small reads, which cost ten times as much if they are issued individually. No other process can change the
  * directory, because the log dir is locked. If this process changes a file, that file is read from disk again.
  */
@@ -116,7 +116,7 @@ export class SurveyedFiles {
     return this.#find(path) === undefined ? this.#inner.open(path, mode) : this.#openLater(path, mode)
   }
 
-  /** Returns a handle that opens the file only if an operation cannot be served from prefetched data. */
+  /** Returns a handle that defers opening the file until an operation needs more than the prefetched data. */
   #openLater(path: string, mode: OpenMode): FileHandle {
     let opened: Promise<FileHandle> | undefined
     const open = (): Promise<FileHandle> => (opened ??= this.#inner.open(path, mode))

@@ -127,9 +127,9 @@ function isUnread(state: LogState, services: LogServices): boolean {
 }
 
 /**
- * Completes the batches, indexes, producer snapshots and leader epochs of closed segments, and makes them durable. Only
- * the batches need to be written in order. The other files are written concurrently, so that a follower with a backlog
- * of small segments can outpace its leader and catch up.
+ * Finishes writing the batches, indexes, producer snapshots and leader epochs of closed segments, and makes them
+ * durable. Only the batches need to be written in order. The other files are written concurrently, so that a follower
+ * with a backlog of small segments can outpace its leader and catch up.
  */
 async function completeSegments(
   state: LogState,

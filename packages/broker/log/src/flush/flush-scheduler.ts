@@ -13,7 +13,7 @@ export class FlushTicket {
   readonly scheduler: FlushScheduler
   readonly log: Flushable
   state: 'idle' | 'waiting' | 'waiting-for-files' | 'running' = 'idle'
-  /** True if the log was appended to during its current flush. */
+  /** True if there was an append to the log during the current flush. */
   isDueAgain = false
 
   constructor(scheduler: FlushScheduler, log: Flushable) {
@@ -27,26 +27,26 @@ export interface FlushSchedulerOptions {
   /** Maximum number of logs that are written and synced concurrently. */
   readonly concurrencyMax: number
   /**
-   * How long a flush waits so that other logs can be flushed with it. The default is one event-loop iteration. Both
-   * functions receive the number of logs that are waiting or being flushed.
+   * How long to delay a log's flush so that other logs can be flushed at the same time. The default is one event-loop
+   * iteration. Both functions receive the number of logs that are waiting or being flushed.
    */
   readonly delay?: { readonly ms: (logs: number) => number; readonly isUrgent: (logs: number) => boolean }
-  /** The journal is used when at least this many logs are waiting or being flushed. */
+  /** The journal is used when at least this many logs are being flushed or are waiting to be flushed. */
   readonly journalLogsMin?: number
 }
 
 /**
  * Implements group commit for one log dir. Appends are flushed together if they arrive while their log is waiting for a
  * flush or is being flushed. If only a few logs need a flush, each log is written and synced separately. If many logs
- * need one, their data goes into the journal with a single sync. As a result, the groups get larger as the load
- * increases.
+ * need one, their data goes into the journal with a single sync. As a result, each flush covers more appends as the
+ * load increases.
  */
 export class FlushScheduler {
   readonly #options: FlushSchedulerOptions
   #waiting: FlushTicket[] = []
   /** The logs that are waiting to be flushed to their own files. */
   readonly #waitingForFiles = new Set<FlushTicket>()
-  /** Number of logs that are waiting or being flushed. */
+  /** The number of logs that are being flushed or are waiting to be flushed. */
   #active = 0
   #filesRunning = 0
   /** True if flushes are scheduled for the end of the current event-loop iteration. */
@@ -58,14 +58,14 @@ export class FlushScheduler {
     this.#options = options
   }
 
-  /** Schedules a flush for the end of the current event-loop iteration, or after the delay. */
+  /** Schedules a flush. The flush runs either at the end of the current event-loop iteration or after the delay. */
   enqueue(ticket: FlushTicket): void {
     if (this.#stopped) return
     if (ticket.state === 'running') return void (ticket.isDueAgain = true)
     if (ticket.state === 'idle') this.#active++
     if (ticket.state !== 'waiting') this.#waiting.push(ticket)
-    // If the log is already queued for a flush to its own files, it keeps its position in that queue. It may also try
-    // the journal again.
+    // If the log is already queued for a flush to its own files, it keeps its position in that queue. In addition, the
+    // log gets another chance to use the journal.
     ticket.state = 'waiting'
     const { scheduler, delay } = this.#options
     if (this.#deferred) return

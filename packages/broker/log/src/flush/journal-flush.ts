@@ -45,8 +45,8 @@ export interface JournaledLog {
 }
 
 /**
- * One flush of a log through the journal. With small writes, nearly every batch needs such a flush on every replica, so
- * this class uses callbacks instead of promises.
+ * Represents a single flush of a log through the journal. When writes are small, nearly every batch needs such a flush
+ * on every replica, so this class uses callbacks instead of promises.
  */
 export class JournalFlush implements JournalWriter {
   readonly #log: JournaledLog
@@ -80,7 +80,8 @@ export class JournalFlush implements JournalWriter {
   written(error: Error | undefined): void {
     const { state, files, onFlushed } = this.#log
     if (error !== undefined) {
-      // Do not retry here after a resource shortage. The flush to the log's own files takes care of the retry.
+      // If the error is a resource shortage, there is no need to retry here. The retry happens when the log is flushed
+      // to its own files.
       if (transientErrorCode(error) === undefined) files.fail(error)
       return this.#end(false)
     }

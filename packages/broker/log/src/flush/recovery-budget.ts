@@ -1,4 +1,4 @@
-/** A log that can set a recovery mark to reduce its crash recovery work. */
+/** A log in which a recovery mark can be set, so that there is less to check after a crash. */
 export interface Markable {
   readonly unmarkedBytes: number
   requestMark(): void
@@ -6,8 +6,8 @@ export interface Markable {
 
 /**
  * Limits the total number of bytes that crash recovery must check across all logs. If a log is smaller than the
- * recovery mark interval, recovery reads all of it, and there may be many such logs. When the limit is exceeded, the
- * log with the most unchecked bytes gets a recovery mark.
+ * interval between recovery marks, recovery has to read the entire log, and there may be many such logs. When the limit
+ * is exceeded, the log with the most unchecked bytes gets a recovery mark.
  */
 export class RecoveryBudget {
   readonly #bytesMax: number

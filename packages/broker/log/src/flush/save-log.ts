@@ -7,7 +7,7 @@ import { LEADER_EPOCH_FILE, offsetFileName, PARTITION_METADATA_FILE, SNAPSHOT_SU
 import type { LogServices, LogState } from '../log-state.ts'
 import type { Segment } from '../segment/segment.ts'
 
-/** Writes the topic id into the log's directory. This is deferred until the first write to speed up topic creation. */
+/** Writes the topic id into the log's directory. To speed up topic creation, this is deferred until the first write. */
 export async function identifyDirectory(
   log: Pick<LogState, 'directory' | 'identity' | 'identified'>,
   services: LogServices
@@ -48,9 +48,9 @@ export async function persistIndexes(
 }
 
 /**
- * Atomically replaces each index file of a segment with its in-memory contents. Crash recovery trusts these files below
- * a recovery mark or the recovery point. The transaction index is written first, because recovery would not notice if
- * it were missing.
+ * Atomically replaces each of a segment's index files with the in-memory copy of that index. Crash recovery trusts the
+ * parts of these files that lie below a recovery mark or the recovery point. The transaction index is written first,
+ * because recovery would not notice if it were missing.
  */
 export async function replaceIndexes(segment: Segment, services: LogServices): Promise<void> {
   await replaceTransactionIndex(segment, services)

@@ -3,7 +3,7 @@ import type { IndexFile } from './index-file.ts'
 /** Limits the memory that loaded indexes use. The least recently used index is unloaded first. */
 export class IndexMemory {
   readonly #bytesMax: number
-  /** The size of each index at its last use, least recently used first. */
+  /** The size that each index had when it was last used. The least recently used index comes first. */
   readonly #used = new Map<IndexFile, number>()
   #bytes = 0
 

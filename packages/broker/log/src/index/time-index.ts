@@ -28,7 +28,10 @@ export function readTimeEntry(buffer: Buffer, at: number, baseOffset: Offset): T
   }
 }
 
-/** Returns the last entry older than `timestampMs`. All batches up to it are also older. The index must be loaded. */
+/**
+ * Returns the last entry that is older than `timestampMs`. All batches up to that entry are also older than
+ * `timestampMs`. The index must already be loaded.
+ */
 export function entryBefore(index: IndexFile, timestampMs: TimestampMs, baseOffset: Offset): TimeEntry | undefined {
   return before(index.pending, timestampMs, baseOffset) ?? before(index.loaded, timestampMs, baseOffset)
 }

@@ -3,7 +3,7 @@ import { statfs } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import { allocateHugePage, HUGE_PAGE_BYTES } from './huge-pages.ts'
 
-/** The alignment of positions, lengths and memory that direct I/O needs on common disks. */
+/** Direct I/O requires file positions, lengths and memory addresses to have this alignment on common disks. */
 const BLOCK_BYTES = 4096
 /** For smaller writes, the two extra writes for the unaligned ends cost more than direct I/O saves. */
 const DIRECT_BYTES_MIN = 192 * 1024
@@ -30,7 +30,10 @@ const [open, write, close] = [promisify(fs.open), promisify(fs.write), promisify
 
 let openFiles = 0
 
-/** Aligned buffers for direct writes. They use huge pages, since small pages can halve a virtual disk's speed. */
+/**
+ * Aligned buffers for direct writes. The buffers use huge pages, because using small pages can cut the throughput of a
+ * virtual disk in half.
+ */
 export class Stages {
   readonly #allocate: () => Uint8Array | undefined
   readonly #unused: Uint8Array[] = []
@@ -95,7 +98,7 @@ export class DirectWriter {
       const length = Math.min(STAGE_BYTES, bytes - done - ((bytes - done) % BLOCK_BYTES))
       const written = await this.#writeBlocks(target, slice(chunks, done, done + length), position + done)
       done += written
-      // After a short write, the final buffered write either completes the data or reports the error.
+      // After a short write, the final buffered write either writes the remaining data or reports the error.
       if (written < length) break
     }
     return done
@@ -148,7 +151,7 @@ async function openDirect(path: string): Promise<number | undefined> {
   }
 }
 
-/** Returns views of the bytes from `start` to `end` of the concatenated chunks. */
+/** Treats the chunks as one contiguous buffer, and returns views of the bytes from `start` to `end`. */
 function slice(chunks: readonly Uint8Array[], start: number, end: number): Uint8Array[] {
   const views: Uint8Array[] = []
   let at = 0

@@ -14,7 +14,7 @@ export type FileLock =
 const NO_LOCKS = /No locks available|not supported|not implemented/i
 
 const DIRECTORY_PREFIX = '.lock-'
-/** A directory this old cannot belong to a process that is still acquiring the lock. */
+/** If a directory is at least this old, it cannot belong to a process that is still acquiring the lock. */
 const ABANDONED_MS = 600_000
 
 /** Whether an error means that links cannot be created, either by this user or on this file system. */
@@ -61,7 +61,10 @@ interface Attempt {
   readonly link: (target: string, path: string) => Promise<void>
 }
 
-/** Tries a memory-backed directory first, because syncs are free there. Symlinks require privileges on Windows. */
+/**
+ * A memory-backed directory is tried first, because syncs cost nothing there. On Windows, only a hard link is tried,
+ * because symlinks require privileges.
+ */
 function attemptsFor(path: string): Attempt[] {
   const byHardLink = { parent: dirname(path), link: fs.link }
   if (process.platform === 'win32') return [byHardLink]
@@ -102,7 +105,10 @@ async function lockBy(
   }
 }
 
-/** An open database cannot be removed on Windows or NFS. Its directory then stays until the lock is released. */
+/**
+ * On Windows and NFS, a database cannot be removed while it is open. In that case, its directory remains until the lock
+ * is released.
+ */
 function tryRemove(directory: string): Promise<void> {
   return fs.rm(directory, { recursive: true, force: true }).catch(() => {})
 }

@@ -3,8 +3,8 @@ import type { SocketDescriptor } from '@gregor/base'
 import { type Libc, withLibc } from './libc.ts'
 
 /**
- * The value is from statfs(2). On other file systems, even a read of cached pages may block. For example, XFS blocks
- * reads during a write.
+ * The file system type that statfs(2) reports for ext4. On other file systems, even a read of cached pages may block.
+ * For example, XFS blocks reads during a write.
  */
 const EXT4 = 0xef53
 /** From fcntl(2), open(2) and mmap(2). */

@@ -6,7 +6,10 @@ import { LOCK_FILE, LOCK_HOLDER_FILE, SYSTEM_LOCK_FILE } from '../layout.ts'
 import { lockFile } from './file-lock.ts'
 import { lockedBy, takePidLock } from './pid-lock.ts'
 
-/** The directories that this process has locked, by device and inode. The OS would let it lock them again. */
+/**
+ * The directories that this process has locked, by device and inode. The OS would not stop this process from locking
+ * them a second time.
+ */
 const held = new Set<string>()
 
 /** Takes an OS lock on each directory. Also takes the pid lock that earlier versions use. */

@@ -4,7 +4,10 @@ import { isLinkRefused } from './file-lock.ts'
 
 const ATTEMPTS = 5
 
-/** Creates a pid file to lock out older versions in the same PID namespace. Replaces the file of a dead process. */
+/**
+ * Creates a pid file to lock out older versions that run in the same PID namespace. If a dead process has left a pid
+ * file behind, that file is replaced.
+ */
 export async function takePidLock(directory: string, path: string): Promise<void> {
   const own = `${path}.${process.pid}`
   await fs.writeFile(own, await describeProcess(process.pid))

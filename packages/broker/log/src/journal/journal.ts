@@ -9,9 +9,9 @@ const BLOCK_BYTES_MAX = 32 * 1024 * 1024
 /** How many logs are synced concurrently when a journal file is being released. */
 const CHECKPOINT_CONCURRENCY = 2
 /**
- * A new file is preallocated with zeros in steps. Each step is this size or a fraction of the maximum file size,
- * whichever is smaller. Syncing an overwrite costs less than half as much as a sync that must also persist a new file
- * size.
+ * A new file is preallocated in steps, by filling it with zeros. Each step is this size or a fraction of the maximum
+ * file size, whichever is smaller. A sync that only overwrites existing data costs less than half as much as a sync
+ * that must also persist a new file size.
  */
 const GROWTH_BYTES_MAX = 1024 * 1024
 const GROWTHS_PER_FILE = 64
@@ -22,9 +22,11 @@ export interface JournalOptions {
   readonly directory: string
   /** File size at which the journal rolls to the next file. */
   readonly fileBytesMax: number
-  /** Retries work during a resource shortage. */
+  /** Runs `work`, and retries it if it fails because of a resource shortage. */
   readonly repeat: (work: () => Promise<void>) => Promise<void>
-  /** Makes a log's journaled data durable in the log's own files. Resolves with whether it succeeded. */
+  /**
+   * Makes a log's journaled data durable in the log's own files. Resolves with true on success and false on failure.
+   */
   readonly settle: (name: string) => Promise<boolean>
   /** Called when a block of size `bytes` is durable. `grownBytes` is the amount by which the file grew. */
   readonly onCommit: (bytes: number, grownBytes: number) => void
@@ -74,8 +76,8 @@ export class Journal {
   /** True if a released file is available for reuse. */
   #hasSpare = false
   /**
-   * The logs that may still have batches in a journal file. This includes invalidated entries and the old blocks of a
-   * reused file.
+   * The logs that may still have batches in a journal file. A batch counts even if it is in an invalidated entry or in
+   * an old block of a reused file.
    */
   #written = new Set<string>()
   #isPurgeDue = false
@@ -120,7 +122,10 @@ export class Journal {
     return this.#written.has(name)
   }
 
-  /** Removes all current journal files once their data is durable elsewhere, so that deleted records are gone. */
+  /**
+   * Removes all current journal files once their data is durable elsewhere, so that no copies of deleted records remain
+   * in the journal.
+   */
   purge(): void {
     this.#isPurgeDue = true
     this.#running ??= this.#run()
@@ -204,7 +209,10 @@ export class Journal {
     return Math.min(GROWTH_BYTES_MAX, Math.floor(this.#options.fileBytesMax / GROWTHS_PER_FILE))
   }
 
-  /** The current file, unless a new one is needed. A full file stays in use until the previous file is released. */
+  /**
+   * The current file, or undefined if a new file is needed. A full file stays in use until the previous file is
+   * released.
+   */
   get #usableFile(): JournalFile | undefined {
     const isFull = (this.#file?.sizeBytes ?? 0) >= this.#options.fileBytesMax
     return isFull && this.#full === undefined ? undefined : this.#file
@@ -214,7 +222,8 @@ export class Journal {
     const { fileSystem, directory } = this.#options
     const current = this.#file
     const path = join(directory, offsetFileName(sequence, JOURNAL_SUFFIX))
-    // The rename need not be durable yet, because nothing relies on the file until its directory is synced.
+    // The rename does not have to be durable yet, because nothing relies on the file until its directory has been
+    // synced.
     if (this.#hasSpare) await fileSystem.rename(join(directory, JOURNAL_SPARE_FILE), path)
     this.#hasSpare = false
     const handle = await fileSystem.open(path, 'durable')
@@ -226,7 +235,10 @@ export class Journal {
     return this.#file
   }
 
-  /** Releases a full journal file once its data is durable in the logs. Keeps it if a log cannot be synced. */
+  /**
+   * Releases a full journal file once its data is durable in the logs. If one of the logs cannot be synced, the journal
+   * file is kept.
+   */
   async #settle(file: JournalFile, { keepsSpare }: { readonly keepsSpare: boolean }): Promise<void> {
     const { fileSystem, directory, logger, repeat, settle } = this.#options
     try {
@@ -239,7 +251,7 @@ export class Journal {
       await repeat(() => fileSystem.rename(file.path, join(directory, JOURNAL_SPARE_FILE)))
       if (!keepsSpare) await fileSystem.remove(join(directory, JOURNAL_SPARE_FILE))
       // Sync the directory before forgetting the file. Until the file's removal is durable, a truncation must still
-      // invalidate its entries.
+      // invalidate the entries in that file.
       await fileSystem.syncDirectory(directory)
       this.#hasSpare = keepsSpare
       this.#full = undefined

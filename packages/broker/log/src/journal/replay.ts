@@ -175,7 +175,7 @@ async function replayParts(
   await replay(part)
 }
 
-/** If the log's file is still incomplete after the replay, resolves with the reason. */
+/** Resolves with the reason if the log's file is still incomplete after the replay. */
 async function replayLog(
   { fileSystem }: ReplayServices,
   directory: ReplayDirectory,

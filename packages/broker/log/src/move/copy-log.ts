@@ -74,7 +74,10 @@ export class LogCopy {
     }
   }
 
-  /** Makes the copy durable and identical to the log, including journaled data. Requires exclusive file access. */
+  /**
+   * Makes the copy identical to the log, including any data that is in the journal, and makes it durable. Requires
+   * exclusive access to the files.
+   */
   async complete(): Promise<void> {
     const { fileSystem, files } = this.#services
     const { directory, segments } = this.#state

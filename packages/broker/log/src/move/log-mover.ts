@@ -23,7 +23,10 @@ export interface LogMoverOptions {
   readonly logger: Logger
   /** Log directories in which operations fail instead of waiting for disk space. */
   readonly impatient: Set<string>
-  /** Called when a log dir fails and may already contain a copy of a log that is being moved. */
+  /**
+   * Called when a log dir fails while a log is being moved to it. The failed dir may already contain a copy of that
+   * log.
+   */
   readonly onDoubt: (dir: LogDir) => Promise<void>
 }
 

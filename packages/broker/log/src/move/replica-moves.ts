@@ -35,7 +35,7 @@ export class ReplicaMoves {
       try {
         return await this.#ask(name, path)
       } catch (error) {
-        // If a log dir failed, the error is logged when the dir goes offline.
+        // If the cause is a failed log dir, that failure is logged as an error when the dir goes offline.
         this.#options.logger.warn(
           { log: name, to: path, error: asError(error) },
           'a log cannot be moved to another log dir'

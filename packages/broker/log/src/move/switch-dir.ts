@@ -39,7 +39,7 @@ export function switchDir(
 
 interface Switchover extends DirSwitch {
   readonly name: string
-  /** Called in the same event-loop iteration as the change to the log's state. */
+  /** Called in the same event-loop iteration in which the log's state changes. */
   readonly onArrival: () => void
 }
 

@@ -63,7 +63,7 @@ export async function abortedEntries(
   return entries
 }
 
-/** Returns true if later indexes cannot contain any more matches. */
+/** Returns true if the search can stop because no later index can contain a match. */
 function collect(
   index: IndexFile,
   { from, to, found }: { readonly from: Offset; readonly to: Offset; readonly found: AbortedTransaction[] }

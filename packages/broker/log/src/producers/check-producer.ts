@@ -63,9 +63,9 @@ export function checkEpoch(
 
 /**
  * Checks whether an end marker may be appended. Starting with transaction.version 2, a marker carries the transaction's
- * epoch plus one. A marker with the producer's current epoch has therefore arrived late and would wrongly end the next
- * transaction. Such a marker is harmless if no transaction is open. In that case, it is a retry by the coordinator,
- * which may write a marker twice.
+ * epoch plus one. So if a marker carries the producer's current epoch, the marker must have arrived late, and it would
+ * wrongly end the next transaction. Such a marker is harmless if no transaction is open. In that case, it is just a
+ * retry, since the coordinator may write the same marker twice.
  */
 export function checkMarker(
   entry: ProducerEntry,
@@ -93,7 +93,9 @@ function zombieMarker(entry: ProducerEntry, marker: EndMarker): AppendRefusal | 
   }
 }
 
-/** When each transaction has its own epoch, the first batch in a partition must have sequence number 0. */
+/**
+ * If the producer uses a new epoch for each transaction, its first batch in a partition must have sequence number 0.
+ */
 function checkFirst(
   { producerId, producerEpoch, baseSequence }: ProducedBatch,
   transactionVersion: number,

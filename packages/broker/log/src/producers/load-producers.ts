@@ -14,9 +14,9 @@ import { ProducerStateManager } from './producer-state-manager.ts'
 import { trackProducer } from './track-producer.ts'
 
 /**
- * Loads the producer state as of the log end offset. It reads the newest valid snapshot and the batches after it.
- * `snapshots` lists the end offsets of the snapshots on disk, in ascending order. The entire log must have been written
- * to its files.
+ * Loads the producer state as of the log end offset by reading the newest valid snapshot and the batches that follow
+ * it. `snapshots` lists the end offsets of the snapshots on disk, in ascending order. All of the log's data must
+ * already have been written to the log's files.
  */
 export async function loadProducers(
   state: LogState,
@@ -29,9 +29,10 @@ export async function loadProducers(
 }
 
 /**
- * Like `loadProducers`, but also brings the transaction indexes up to date. Called at startup. The indexes are durable
- * up to each snapshot. Later entries are rebuilt from the batches, which have to be read for the producer state anyway.
- * If an entire index is lost, the scan starts before the segment of that index.
+ * Like `loadProducers`, but also brings the transaction indexes up to date. Called at startup. When a snapshot is
+ * taken, the indexes are durable up to the offset of that snapshot. Later entries are rebuilt from the batches, which
+ * have to be read for the producer state anyway. If an entire index is lost, the scan starts at or before the start of
+ * the segment that the index belongs to.
  */
 export async function loadProducersAndAborted(
   state: LogState,

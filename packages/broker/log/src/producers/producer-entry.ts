@@ -40,7 +40,7 @@ export interface ProducedBatch {
   readonly transactional: boolean
 }
 
-/** The contents of an end marker (a control batch of a transaction coordinator). */
+/** The contents of an end marker, which is a control batch written by a transaction coordinator. */
 export interface EndMarker {
   readonly type: ControlRecordType
   readonly producerId: ProducerId

@@ -140,7 +140,10 @@ export class ProducerStateManager {
     return { producerId: marker.producerId, firstOffset, lastOffset: offset, lastStableOffset }
   }
 
-  /** Returns the first offset of the oldest transaction that is open or whose marker is not replicated, or -1. */
+  /**
+   * Returns the first offset of the oldest unstable transaction, or -1 if there is none. A transaction is unstable if
+   * it is still open or if its marker has not been replicated yet.
+   */
   firstUnstableOffset(highWatermark: Offset): Offset {
     if (this.#completed.length > 0) {
       this.#completed = this.#completed.filter((transaction) => transaction.lastOffset >= highWatermark)

@@ -2,8 +2,8 @@ import type { Offset } from '@gregor/base'
 import type { TailCache } from './tail-cache.ts'
 
 /**
- * A log's usual cache limit is multiplied by this factor for batches above the high watermark, because followers may
- * still need them.
+ * Batches above the high watermark get a higher cache limit, because followers may still need them. Their limit is the
+ * log's usual cache limit multiplied by this factor.
  */
 const UNCOMMITTED_FACTOR = 8
 
@@ -24,7 +24,10 @@ export class CacheBudget {
     return this.#bytes
   }
 
-  /** Updates the size of a cache. If a limit is exceeded, evicts batches that are already on disk from any cache. */
+  /**
+   * Updates the recorded size of a cache. If a limit is exceeded, batches may be evicted from any of the caches. Only
+   * batches that are already on disk are evicted.
+   */
   account({ tail: cache, highWatermark }: { readonly tail: TailCache; readonly highWatermark: Offset }): void {
     cache.evict(this.#bytesMaxPerLog, highWatermark)
     cache.evict(this.#bytesMaxPerLog * UNCOMMITTED_FACTOR)

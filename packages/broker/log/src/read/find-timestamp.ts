@@ -23,10 +23,16 @@ import { positionOf } from './locate-batch.ts'
 /** Batches above this size are not decompressed, to limit memory use. The lookup returns their base offset instead. */
 const UNPACKED_BYTES_MAX = 64 * 1024 * 1024
 
-/** How many segments may load their max timestamps at once after startup. A log may have thousands of segments. */
+/**
+ * The maximum number of segments that may load their max timestamps concurrently after startup. A log may have
+ * thousands of segments.
+ */
 const SEGMENT_CONCURRENCY = 16
 
-/** Finds the first record at or after the timestamp and below `upTo`. The log must be fully written to its files. */
+/**
+ * Finds the first record whose timestamp is at or after the given one and whose offset is below `upTo`. The log must be
+ * fully written to its files.
+ */
 export async function findTimestamp(
   state: LogState,
   services: LogServices,

@@ -16,7 +16,7 @@ import { findSlice } from './find-slice.ts'
 import { positionOf } from './locate-batch.ts'
 
 const NOTHING = Buffer.alloc(0)
-/** The next read position is cached for at most this many sequential readers per log. */
+/** The position of the next read is cached for each sequential reader, up to this many readers per log. */
 const READ_AHEAD_MAX = 16
 
 /** Reads complete batches from the first segment with data at or after `from`. The files may change during the read. */

@@ -6,8 +6,8 @@ const NO_RECORDS = Buffer.alloc(0)
 const FIRST_SLAB_BYTES = 4096
 const SLAB_BYTES_MAX = 256 * 1024
 /**
- * Each batch has 32 bytes of overhead. The overhead is accounted for in steps of this many batches, so that most
- * appends do not change the total.
+ * Each batch has 32 bytes of overhead. The overhead is counted for this many batches at a time, so that most appends do
+ * not change the total.
  */
 const OVERHEAD_STEP_BATCHES = 16
 const OVERHEAD_STEP_BYTES = 32 * OVERHEAD_STEP_BATCHES
@@ -167,7 +167,10 @@ export class TailCache {
   }
 }
 
-/** The source buffer of a batch this large is never reused, so the cache can keep the buffer instead of copying it. */
+/**
+ * When a batch is this large, its source buffer is never reused, so the cache can keep the buffer instead of copying
+ * it.
+ */
 function isWorthAdopting(batch: CachedBatch): boolean {
   return batch.sizeBytes > POOLED_BYTES_MAX && batch.sizeBytes * 2 >= batch.source.buffer.byteLength
 }
@@ -191,7 +194,8 @@ function takeBatches(
   if (first >= ended) return undefined
   const start = slab.positions[first]!
   const fitting = countWhile(slab.positions, (position) => position <= start + wanted.maxBytes)
-  // The last of these batches starts within the size limit. It ends within the limit only if the whole slab does.
+  // The last of these batches starts within the size limit. It also ends within the limit only if the whole slab ends
+  // within the limit.
   const whole = slab.usedBytes <= start + wanted.maxBytes ? fitting : fitting - 1
   const end = Math.min(ended, wanted.must ? Math.max(whole, first + 1) : whole)
   if (end <= first) return undefined

@@ -171,8 +171,8 @@ async function reindexWhereMissing(
     services.logger.warn({ segment: segment.path }, 'an index is missing; rebuilding it')
     const rebuilt = await reindexSegment(services, segment, { indexIntervalBytes })
     indexMaxTimestamp(rebuilt)
-    // Never write the offset and time indexes without the transaction index. If the broker then crashed, it would not
-    // notice that the transaction index is missing.
+    // Never write the offset and time indexes without the transaction index. Otherwise, after a crash, the broker would
+    // not notice that the transaction index is missing.
     if (!rebuilt.transactionsLost) await replaceIndexes(rebuilt, services)
     rebuilt.nextOffset = segments[index + 1]?.baseOffset ?? rebuilt.nextOffset
     indexed[index] = rebuilt
@@ -188,7 +188,10 @@ async function rebuildEpochs(
   for (const segment of segments) await scanEpochs(services, segment, options.epochs)
 }
 
-/** Records before the first segment are in tiered storage. If there is no checkpoint, uses the oldest epoch's start. */
+/**
+ * Returns the start offset of a log whose records before the first segment are in tiered storage. If there is no
+ * checkpoint, the start offset of the oldest epoch is used.
+ */
 function tieredStart(options: LoadOptions & { readonly epochs: LeaderEpochCache }, localStartOffset: Offset): Offset {
   return Offset(
     Math.min(options.logStartOffset ?? options.epochs.entries[0]?.startOffset ?? Infinity, localStartOffset)

@@ -89,7 +89,7 @@ async function checkAndIndex(
       ...(resumed === undefined ? {} : { from: resumed }),
       onBatch: (_, header) => {
         indexBatch(checked, header, recovery.indexIntervalBytes)
-        // Aborted transactions after a recovery mark will be found when the producer state is loaded.
+        // Any aborted transactions that come after a recovery mark will be found when the producer state is loaded.
         if (resumed === undefined && isControl(header.attributes)) checked.transactionsLost = true
         if (header.leaderEpoch >= 0) recovery.epochs.assign(LeaderEpoch(header.leaderEpoch), Offset(header.baseOffset))
       }

@@ -120,7 +120,8 @@ function plan(state: LogState, ages: readonly SegmentAge[], nowMs: TimestampMs):
     age.largestTimestampMs > nowMs ? { ...age, largestTimestampMs: segments[index]!.createdMs } : age
   )
   const retention = localRetention(config)
-  // Roll an idle log's active segment when it expires. Otherwise it would never be uploaded to tiered storage.
+  // Roll an idle log's active segment when the segment expires. Otherwise, the segment would never be uploaded to
+  // tiered storage.
   const isActiveDue = countDeletable(local, { ...rules, config: retention }) === segments.length
   const count = countDeletable(local, {
     ...rules,

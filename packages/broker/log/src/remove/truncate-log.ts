@@ -17,7 +17,10 @@ import { scanSegment } from '../segment/scan-segment.ts'
 import { indexesOf, NO_TIMESTAMP, Segment } from '../segment/segment.ts'
 
 export interface CutOptions {
-  /** Saves the recovery point and log start offset. Called after the in-memory truncation, before files change. */
+  /**
+   * Saves the recovery point and the log start offset. Called after the log has been truncated in memory, but before
+   * any files are changed.
+   */
   readonly saveCheckpoints: () => Promise<void>
 }
 

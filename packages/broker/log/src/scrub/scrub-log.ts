@@ -126,7 +126,8 @@ export class LogScrub {
 
 /**
  * Checks up to `segments` segments, starting with the one that contains `from`. Resolves with any damage that it finds.
- * Called after an unexpected file error, because the cause may be an invalid index or a truncation rather than damage.
+ * Called after an unexpected file error to find out whether the log is really damaged. Such an error can also be caused
+ * by an invalid index or a truncation.
  */
 export async function findDamage(
   state: LogState,
@@ -180,7 +181,9 @@ function faultInOffsets(cursor: ScrubCursor, piece: Buffer, at: number): string 
   return undefined
 }
 
-/** Starts to check a batch that is larger than the chunk. Checking it all at once would block other work. */
+/**
+ * Starts checking a batch that is larger than one chunk. Checking the whole batch in one step would block other work.
+ */
 function begin(cursor: ScrubCursor, piece: Buffer): string | undefined {
   cursor.partial = {
     sizeBytes: batchBytesOf(piece),

@@ -16,8 +16,8 @@ export interface ScrubberOptions {
   /** `log.scrub.bytes.per.second` */
   readonly bytesPerSecond: number
   /**
-   * The delay before the first round. If no log is open by then, the scrubber waits for the same delay again. `pauseMs`
-   * is the time between rounds.
+   * The delay before the first round. If no log is open when the delay expires, the scrubber waits that long again.
+   * `pauseMs` is the time between rounds.
    */
   readonly delayMs: number
   readonly pauseMs: number
@@ -54,7 +54,8 @@ export class Scrubber {
     const logs = [...this.#options.logs()]
     // The replicas may not be open yet right after startup. Retry soon instead of waiting for the next round.
     if (logs.length === 0) return this.#after(delayMs, () => this.#beginRound())
-    // Start with a random log, because a broker that restarts often would otherwise never reach the last logs.
+    // Start with a randomly chosen log. Otherwise, a broker that restarts often would never reach the last logs in the
+    // list.
     const first = random.int(logs.length)
     this.#rest = [...logs.slice(first), ...logs.slice(0, first)].values()
     return this.#goOn()
@@ -76,7 +77,7 @@ export class Scrubber {
     return next.done === true ? undefined : { log: next.value, scrub: next.value.scrub() }
   }
 
-  /** Checks one chunk of a log. Returns undefined if the log is fully checked or damaged. */
+  /** Checks one chunk of a log. Returns undefined if the whole log has been checked or if the log is damaged. */
   async #check(
     { log, scrub }: { readonly log: ScrubbedLog; readonly scrub: LogScrub },
     piece: number

@@ -6,7 +6,10 @@ const SCAN_BYTES = 256 * 1024
 export interface ScanOptions {
   readonly from: number
   readonly to: number
-  /** Receives each batch and its position in `buffer` (`at`) and in the file. Return false to stop before it. */
+  /**
+   * Called for each batch. `at` is the batch's position in `buffer`, and `position` is its position in the file. Return
+   * false to stop the scan before this batch.
+   */
   readonly visit: (buffer: Buffer, at: number, position: number) => boolean
   readonly chunkBytes?: number
 }

@@ -16,7 +16,7 @@ export async function resumeSegment(services: LogServices, segment: Segment, end
   segment.markedBytes = segment.sizeBytes
 }
 
-/** Loads the largest timestamp of a closed segment: the last entry of its time index. */
+/** Loads the largest timestamp of a closed segment from the last entry of the segment's time index. */
 export async function loadMaxTimestamp(services: LogServices, segment: Segment): Promise<TimestampMs> {
   if (segment.maxTimestamp !== undefined) return segment.maxTimestamp.timestampMs
   await loadFirstTimestamp(services, segment)

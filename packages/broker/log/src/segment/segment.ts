@@ -79,7 +79,7 @@ export class Segment {
   bytesSinceIndexEntry = 0
   /** The segment's size at the last recovery mark. */
   markedBytes = 0
-  /** Bytes copied so far while the log is moving to another log dir. */
+  /** The number of bytes copied so far during a move of the log to another log dir. */
   copiedBytes = 0
   /** True once all files of the segment are durable in the other log dir. */
   isCopied = false
@@ -126,7 +126,10 @@ export function indexesOf(segment: Segment): readonly IndexFile[] {
   return [segment.offsetIndex, segment.timeIndex, segment.transactionIndex]
 }
 
-/** Whether `batch` needs a new segment because of size, age, a full index, or a relative offset overflow. */
+/**
+ * Whether a new segment must be rolled for `batch`. The possible reasons are the segment's size, the segment's age, a
+ * full index, and an overflow of the relative offset.
+ */
 export function mustRoll(
   segment: Segment,
   batch: PlacedBatch,
@@ -177,7 +180,10 @@ export function placeBatch(segment: Segment, batch: PlacedBatch, indexIntervalBy
   segment.nextOffset = Offset(batch.lastOffset + 1)
 }
 
-/** Adds the largest timestamp so far to the time index, if it is new. Also called when the segment is closed. */
+/**
+ * Adds the largest timestamp seen so far to the time index, unless that timestamp is already indexed. This function is
+ * also called when the segment is closed.
+ */
 export function indexMaxTimestamp(segment: Segment): void {
   const max = segment.maxTimestamp
   if (max === undefined || max.timestampMs <= segment.indexedTimestampMs) return

@@ -60,7 +60,10 @@ export async function contentOf(state: LogState, services: LogServices, baseOffs
   }
 }
 
-/** Returns the base offset of the last segment that starts in the tiered range, or else of the first segment. */
+/**
+ * Returns the base offset of the last segment that starts in the tiered range. If there is no such segment, uses the
+ * base offset of the first segment.
+ */
 export function copyStartOf({ config, segments, tierEndOffset, logStartOffset }: LogState): Offset | undefined {
   if (!isTiered(config)) return undefined
   const { baseOffset } = segments.findLast((segment) => segment.baseOffset <= tierEndOffset) ?? segments[0]!

@@ -108,7 +108,7 @@ describe('a power cut', () => {
     expect(holes).toBeGreaterThan(10)
   })
 
-  test('loses the page cache, which survives if only the process is killed', async () => {
+  test('discards the page cache, whereas killing only the process preserves it', async () => {
     const { disk } = await diskWith('abc')
     expect(await contentOf(disk.kill())).toBe('abc')
   })

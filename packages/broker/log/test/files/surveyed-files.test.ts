@@ -6,8 +6,8 @@ import { type DirectorySurvey, memoryFileSystem, surveyBy } from '../../src/inde
 const logs = 1
 
 /**
- * Runs `work` on a prefetched directory that holds a small file and a large file. `asked` lists the operations that
- * reach the disk.
+ * Runs `work` on a prefetched directory that holds a small file and a large file. The `asked` list contains the
+ * operations that reach the disk.
  */
 async function during(
   work: (files: FileSystem, disk: FileSystem, asked: readonly string[]) => Promise<void>
@@ -52,7 +52,7 @@ test('prefetched data is served without disk access', () =>
     expect(asked).toEqual([])
   }))
 
-test('other reads go to the disk and report its errors', () =>
+test('reads of data that was not prefetched go to the disk, and disk errors are reported', () =>
   during(async (files, _, asked) => {
     const file = await files.open('/data/t-0/large', 'read')
     expect([await read(file, 4093), await read(file, 4998)]).toEqual(['xxxx', 'xx'])
@@ -95,7 +95,7 @@ test.each<[string, (files: FileSystem) => Promise<unknown>]>([
   })
 )
 
-test('directories that are requested together are prefetched together, and their data is dropped after use', async () => {
+test('directories that are requested together are prefetched together, and the prefetched data is dropped after use', async () => {
   const disk = memoryFileSystem()
   const names = Array.from({ length: 20 }, (_, index) => `/data/t-${index}`)
   for (const name of names) await disk.makeDirectory(name)
@@ -114,7 +114,7 @@ test('directories that are requested together are prefetched together, and their
   expect(await fileSystem.list('/data/t-0')).toEqual(['later'])
 })
 
-test('a directory is read normally if its prefetch fails or if there are only a few logs', async () => {
+test('a directory is read in the normal way if prefetching it fails or if there are only a few logs', async () => {
   const disk = memoryFileSystem()
   await disk.makeDirectory('/data/t-0')
   await disk.replaceFile('/data/t-0/small', 'content')

@@ -10,7 +10,7 @@ describe('RecoveryBudget', () => {
     return log
   }
 
-  test('asks the log with the most unchecked bytes for a recovery mark when the total exceeds the budget', () => {
+  test('requests a recovery mark from the log that has the most unchecked bytes when the total exceeds the budget', () => {
     const budget = new RecoveryBudget(100)
     const [small, large, late] = [fakeLog(20), fakeLog(60), fakeLog(30)]
     budget.note(small)

@@ -11,7 +11,7 @@ import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 const KIBIBYTE = 1024
 const isLinux = process.platform === 'linux'
 
-/** Counts this process's descriptors for files in `directory` that have O_DIRECT set. */
+/** Counts the file descriptors of this process that have O_DIRECT set and refer to files in `directory`. */
 async function directDescriptors(directory: string): Promise<number> {
   let count = 0
   for (const descriptor of isLinux ? await readdir('/proc/self/fd') : []) {
@@ -52,7 +52,7 @@ describe.each([tmpdir(), ...(isLinux ? ['/dev/shm'] : [])])('direct writes in %s
   })
   afterEach(() => rm(directory, { recursive: true, force: true }))
 
-  test('store the same bytes as buffered writes, at any alignment and between reads and truncations', async () => {
+  test('store the same bytes as buffered writes, regardless of alignment and even when they are interleaved with reads and truncations', async () => {
     const random = seededRandom(5)
     const path = join(directory, 'file')
     const file = await openFile(path)
@@ -86,7 +86,7 @@ describe.each([tmpdir(), ...(isLinux ? ['/dev/shm'] : [])])('direct writes in %s
     expect((await readFile(path)).equals(Buffer.concat([bytesOf(300_001, 0), bytesOf(300_001, 1)]))).toBe(true)
   })
 
-  test('still go to the open file after its name has been reused', async () => {
+  test("still go to the open file after another file has taken that file's name", async () => {
     const [path, moved] = [join(directory, 'file'), join(directory, 'moved')]
     const file = await openFile(path)
     await rename(path, moved)

@@ -58,8 +58,8 @@ async function recordMoves(options: Partial<LogManagerOptions>) {
 }
 
 /**
- * Opens the log from the given disk contents and checks it. If `isWhole` is set, also checks that moves leave no files
- * behind. Restarts at the end.
+ * Opens the log from the given disk contents and checks it. If `isWhole` is set, also checks that moves do not leave
+ * any files behind. Finishes with a restart.
  */
 async function check(
   content: DiskContent,

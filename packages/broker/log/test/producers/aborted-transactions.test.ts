@@ -153,7 +153,7 @@ describe('a log with transactions', () => {
     }
   )
 
-  test('lists the same aborted transactions if only one index fits into memory', async () => {
+  test('lists the same aborted transactions even if only one index fits in memory', async () => {
     const disk = memoryFileSystem()
     const { logs, log } = await filledLog(disk)
     const before = await everyResponse(log)
@@ -209,7 +209,8 @@ describe('a log with transactions', () => {
       write(stopped, 1)
       end(stopped, 1, ABORT)
     }
-    // Closing the log writes a producer snapshot. The snapshot implies that the index has all of these entries.
+    // Closing the log writes a producer snapshot. The existence of that snapshot implies that the index contains all of
+    // these entries.
     await logs.close()
     const killed = await (await openLogs(disk)).open(orders, oneSegment)
     write(killed, 2)

@@ -30,11 +30,11 @@ function verdict(states: ProducerStateManager, produced: ProducedBatch, transact
 }
 
 describe('a producer', () => {
-  test('may start at any sequence if it has no state, since its batches or topic may have been deleted', () => {
+  test('may start at any sequence number if the broker has no state for it, because its batches or the topic may have been deleted', () => {
     expect(verdict(new ProducerStateManager(), batch(17))).toBe('append')
   })
 
-  test('must start at sequence 0 if it has no state and each transaction has its own epoch', () => {
+  test('must start at sequence 0 when the broker has no state for it, provided that the epoch is bumped for every transaction', () => {
     const states = new ProducerStateManager()
     expect(verdict(states, batch(17, { transactional: true }), 2)).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER')
     expect(verdict(states, batch(17, { transactional: true }), 1)).toBe('append')
@@ -123,7 +123,7 @@ describe('a producer', () => {
     expect(verdict(states, batch(40))).toBe('append')
   })
 
-  test('expires based on local idle time, regardless of its batch timestamps (seed 41)', () => {
+  test('expires based on how long it has been idle by the local clock, regardless of the timestamps in its batches (seed 41)', () => {
     const states = new ProducerStateManager()
     states.append(batch(0), at(0))
     expect(states.expire(1_000_000, 1000)).toBe(0)
@@ -181,7 +181,7 @@ describe('a transaction', () => {
     return states.checkMarker({ ...marker, ...change }, transactionVersion)?.code
   }
 
-  test('is ended by a marker with the same or a later epoch in transaction version 1', () => {
+  test('in transaction version 1, a transaction is ended by a marker that has the same epoch or a later one', () => {
     const states = new ProducerStateManager()
     states.append(batch(0, { epoch: 3, transactional: true }), at(0))
     expect(refusal(states, { producerEpoch: ProducerEpoch(2) })).toBe(ErrorCode.INVALID_PRODUCER_EPOCH)
@@ -189,7 +189,7 @@ describe('a transaction', () => {
     expect(refusal(states, { producerEpoch: ProducerEpoch(4) })).toBeUndefined()
   })
 
-  test('in transaction version 2, the end marker must have a later epoch and may be repeated', () => {
+  test('in transaction version 2, the end marker must have a later epoch, and the same marker may be sent again', () => {
     const states = new ProducerStateManager()
     states.append(batch(0, { epoch: 3, transactional: true }), at(0))
     expect(refusal(states, { producerEpoch: ProducerEpoch(3) }, 2)).toBe(ErrorCode.INVALID_PRODUCER_EPOCH)
@@ -245,7 +245,7 @@ describe('a transaction', () => {
     expect(states.transactionOf({ producerId, producerEpoch })).toEqual({ open: false, guard: 1 })
   })
 
-  test('still precedes later transactions after it is restored from a snapshot', () => {
+  test('is still ordered before newer transactions when it is restored from a snapshot', () => {
     const states = new ProducerStateManager()
     for (const [id, offset] of [
       [5, 40],
@@ -274,7 +274,7 @@ describe('a producer snapshot', () => {
     expect(decodeProducerSnapshot(encodeProducerSnapshot(entries))).toEqual(entries)
   })
 
-  test("restores only one batch per producer from Kafka's format, which omits the older batches", () => {
+  test("restores only one batch per producer if the snapshot is in Kafka's format, because that format omits the older batches", () => {
     const entries = [...someStates().entries()].map((entry) => ({ ...entry, batches: entry.batches.slice(-1) }))
     const bytes = encodeProducerSnapshot(entries)
     expect(bytes.length).toBe(10 + 2 * 46)

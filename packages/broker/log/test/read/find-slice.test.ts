@@ -85,7 +85,7 @@ describe('a file slice', () => {
     expect(slices).toBeGreaterThan(20)
   })
 
-  test('is followed by the next batch, so a sequential reader gets the entire log', async () => {
+  test('ends where the next read starts, so a sequential reader gets the entire log', async () => {
     const log = await filledLog({ batchSizes: largeBatches, config: { 'segment.bytes': 1_500_000 } })
     const parts: Buffer[] = []
     for (let next = Offset(0); next < log.logEndOffset;) {

@@ -30,7 +30,7 @@ async function appendCommitted(log: PartitionLog, batches: number, kibibytes: nu
   }
 }
 
-test('a cached read ends at a slab boundary if it has enough bytes', async () => {
+test('a cached read stops at a slab boundary if it has already collected enough bytes', async () => {
   const log = await openLog()
   await appendCommitted(log, 3, 200)
   const endOf = (enoughBytes: number) => log.readCached(Offset(0), { ...optionsOf(log), enoughBytes })?.nextOffset
@@ -95,7 +95,7 @@ describe('the tail cache', () => {
   })
 })
 
-test('only a follower without recent readers bypasses the page cache', async () => {
+test('the page cache is bypassed only on a follower that has had no recent readers', async () => {
   const memory = memoryFileSystem()
   const hints: (string | undefined)[] = []
   const open: FileSystem['open'] = async (path, mode) => {

@@ -168,7 +168,7 @@ async function checkCutRecovery(
   for (const operation of disk.operations.slice(0, after)) model.apply(operation)
   const whole = after === disk.operations.length
   for (const fate of [EXTREMES[random.int(EXTREMES.length)]!, { bytes: random, names: random }]) {
-    // Once a recovered log is open, all of its contents are durable.
+    // After a log has been recovered and opened, all of its contents are durable.
     const then = whole ? { ...expected, flushedOffset: log.logEndOffset, cuttingTo: undefined } : expected
     const found = await checkOnce(model.survivors(fate), then, recording, {
       ...again,
@@ -180,8 +180,9 @@ async function checkCutRecovery(
 }
 
 /**
- * Like `checkStart`, but caches the result. The depth and the seed identify the power failure, which determines the
- * expected state. The only exception is that a completed recovery makes more records durable.
+ * Like `checkStart`, but caches the result. The depth and the seed identify the power failure, and the power failure
+ * determines the expected state. The only exception is a recovery that ran to completion, which makes more records
+ * durable.
  */
 async function checkOnce(
   content: DiskContent,

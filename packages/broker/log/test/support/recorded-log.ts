@@ -21,7 +21,7 @@ export interface Expected {
   readonly startOffsets: readonly [number, number]
   /** Set during a truncation or reset. Records at or above this offset may be gone. */
   readonly cuttingTo: number | undefined
-  /** Set during a reset. The log may be empty and start at this offset. */
+  /** Set during a reset. While it is set, the log may be empty, with this offset as its start offset. */
   readonly resettingTo: number | undefined
   /** True if the logs were closed after the last append. They may then report a clean shutdown. */
   readonly maySayClean: boolean
@@ -222,7 +222,8 @@ export class RecordedLog {
     this.#manager = await openLogs(this.#disk, { ...this.#options, time: this.time })
     this.log = await this.#manager.open(orders, this.#config)
     this.log.onProgress(({ flushedOffset }) => {
-      // While a truncation is running, it is responsible for updating the expected state.
+      // While a truncation is in progress, the code that runs the truncation is responsible for updating the expected
+      // state.
       if (this.#expected.cuttingTo === undefined) this.#expect({ flushedOffset })
     })
     this.#expect({})

@@ -38,7 +38,7 @@ export const clusterResourceName = 'kafka-cluster'
 export const wildcard = '*'
 export const wildcardPrincipal = 'User:*'
 
-/** A rule that allows or denies an operation (KIP-11, KIP-290), using Kafka's codes. */
+/** A rule that allows or denies an operation (KIP-11, KIP-290). The fields use Kafka's codes. */
 export interface Acl {
   readonly resourceType: number
   readonly resourceName: string

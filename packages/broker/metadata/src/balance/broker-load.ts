@@ -64,7 +64,10 @@ export class BrokerLoad {
     return this.share[resource] === 0 ? 1 : this.carried[resource] / this.share[resource]
   }
 
-  /** Returns how much closer to its fair share the broker gets if it gains (`change` = 1) or loses (-1) a replica. */
+  /**
+   * Returns how much closer the broker gets to its fair share if it gains a replica (`change` = 1) or loses one
+   * (`change` = -1).
+   */
   gain(size: Size, change: 1 | -1): number {
     const { carried, share } = this
     return (

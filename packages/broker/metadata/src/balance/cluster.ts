@@ -29,8 +29,8 @@ export interface BalancePartition {
   /** Average bytes written per second. */
   readonly rate: number
   /**
-   * The reason why the partition must not be moved. Either it is already moving, or it was recently assigned manually.
-   * A manually assigned replica is still moved if its broker is leaving the cluster.
+   * The reason why the partition must not be moved: either it is already being moved, or it was recently assigned by an
+   * operator. A manually assigned replica is moved anyway if its broker is leaving the cluster.
    */
   readonly pinned: 'moving' | 'by hand' | undefined
 }

@@ -32,7 +32,10 @@ function inOrder(left: Replica, right: Replica): number {
   return biggestFirst(left.partition, right.partition) || left.from.id - right.from.id
 }
 
-/** Whether a broker in a better location is temporarily down. If so, the move is delayed to avoid moving twice. */
+/**
+ * Returns true if a broker in a better location is temporarily down. In that case, the move is delayed so that the
+ * replica does not have to be moved twice.
+ */
 function waitsForSite(load: ClusterLoad, partition: BalancePartition, from: BrokerLoad, to: BrokerLoad): boolean {
   const closeness = load.closeness(partition, from.id, to.site)
   return load.brokers.some(

@@ -11,14 +11,14 @@ import type { Site } from './site.ts'
 const GROUP_LENGTH_MAX = 512
 
 /**
- * The partitions on one broker whose sizes and rates fall into the same power-of-two buckets. For each target broker,
- * only the smallest partition that can move there is considered.
+ * A set of partitions on one broker that have similar sizes and rates, meaning that the values fall into the same
+ * power-of-two buckets. For each target broker, only the smallest partition that can move there is considered.
  */
 export class SimilarPartitions {
   readonly #from: BrokerLoad
   /** Smallest first. */
   readonly #partitions: readonly BalancePartition[]
-  /** The search position for each target broker. If a partition did not fit, the same plan does not try it again. */
+  /** The search position for each target broker. If a partition did not fit, it is not tried again in the same plan. */
   readonly #found = new Map<BrokerLoad, number>()
   /** For each rack or host, the first partition that can move there. */
   readonly #foundForSite = new Map<Site, number>()
@@ -46,7 +46,10 @@ export class SimilarPartitions {
     return this.#partitions[next]
   }
 
-  /** If rack or host constraints forbid every move, a single search covers all brokers in that rack or on that host. */
+  /**
+   * Brokers that share a rack and a host have the same rack and host constraints. If those constraints forbid every
+   * move, a single search is therefore enough for all of those brokers.
+   */
   #firstForSite(to: BrokerLoad, load: ClusterLoad): number {
     return entryOf(this.#foundForSite, to.site, () => this.#search(0, (one) => this.#keepsApart(one, to, load)))
   }

@@ -16,7 +16,10 @@ export interface Site {
   readonly host: Host
 }
 
-/** A shared rack outweighs any number of shared hosts, because a rack is a zone that contains many hosts. */
+/**
+ * Sharing a rack carries more weight than sharing any number of hosts, because a rack is a zone that contains many
+ * hosts.
+ */
 const RACK_WEIGHT = 2 ** 20
 
 /** Measures how likely two sites are to fail together. 0 means that they fail independently. */
@@ -24,7 +27,10 @@ export function closeness(left: Site, right: Site): number {
   return (left.rack === right.rack ? RACK_WEIGHT : 0) + (left.host === right.host ? 1 : 0)
 }
 
-/** Compares two sums of `closeness`, counting only shared racks. Returns true if `left` has fewer shared racks. */
+/**
+ * Compares two sums of `closeness` values, looking only at the number of shared racks. Returns true if `left` has fewer
+ * shared racks than `right`.
+ */
 export function sharesFewerRacks(left: number, right: number): boolean {
   return Math.floor(left / RACK_WEIGHT) < Math.floor(right / RACK_WEIGHT)
 }

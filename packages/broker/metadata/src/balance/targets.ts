@@ -6,7 +6,7 @@ export function fits(partition: BalancePartition, to: BrokerLoad): boolean {
   return to.excessBytes + partition.bytes <= 0
 }
 
-/** Whether a replica can move without reducing its partition's spread across racks or hosts. */
+/** Whether a replica can be moved without leaving its partition spread across fewer racks or hosts. */
 export function keepsApart(load: ClusterLoad, partition: BalancePartition, from: BrokerLoad, to: BrokerLoad): boolean {
   return (
     from.site === to.site ||

@@ -5,13 +5,16 @@ import { forEachInSlices, type InSlices } from './in-slices.ts'
 /** Smaller deviations are not reported. The same tolerance applies to individual brokers. */
 const TOLERANCE_MAX = 0.1
 
-/** A set of brokers that cannot reach their fair share, because partitions must be spread across racks and hosts. */
+/**
+ * A set of brokers whose load cannot be brought to a fair share, because partitions must be spread across racks and
+ * hosts.
+ */
 export interface UnevenSite {
   /** Undefined if the brokers have no rack, or if the site is a single host within a rack. */
   readonly rack: string | undefined
   readonly host: string | undefined
   readonly brokers: readonly BrokerId[]
-  /** The lower or upper bound of the brokers' average replica load, where 1 is a fair share. */
+  /** The lower or upper bound on the average replica load of these brokers. A load of 1 is a fair share. */
   readonly load: number
   readonly bound: 'least' | 'most'
 }

@@ -7,7 +7,10 @@ interface PartitionChange {
   after: PartitionImage
 }
 
-/** Collects the changes of a batch of records. Each object appears once, with its state before and after. */
+/**
+ * Collects the changes that a batch of records makes. Each object appears once, with its state before and after the
+ * batch.
+ */
 export class DeltaBuilder {
   readonly #partitions = new Map<TopicId, Map<number, PartitionChange>>()
   readonly #removedTopics = new Map<TopicId, TopicImage>()

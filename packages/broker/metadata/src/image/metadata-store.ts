@@ -195,7 +195,8 @@ export class MetadataStore implements MetadataImage {
         if (this.#quorumMembers.delete(record.nodeId)) delta.quorumMember(record.nodeId)
         return undefined
       case 'reassignment':
-        // An older version without reassignment support may have removed the topic without removing its reassignments.
+        // The topic may have been deleted by an older version that does not support reassignments. Such a version
+        // leaves the topic's reassignments behind.
         if (this.#topics.has(record.topicId)) this.#reassignments.apply(record)
         return undefined
       case 'acl':

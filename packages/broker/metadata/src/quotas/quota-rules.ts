@@ -20,7 +20,10 @@ type Name = string | null | undefined
  * user. A default quota applies separately to each user or client id.
  */
 export class QuotaRules {
-  /** The limits, keyed by user and then by client id. A null key means the default. Undefined means not specified. */
+  /**
+   * The limits, keyed by user and then by client id. A null key means the default user or client id. An undefined key
+   * means that the quota does not specify a user or client id.
+   */
   readonly #limits = new Map<Name, Map<Name, number>>()
 
   constructor(quotas: Iterable<EntityQuotas>, key: QuotaKey) {

@@ -6,7 +6,10 @@ import { originOf, type TopicHistory } from './origins.ts'
 
 type Image = Pick<MetadataImage, 'configOverrides'>
 
-/** Terms are stored as configs of a non-Kafka resource type. The key is a term id, and the value is the term's end. */
+/**
+ * Terms are stored as configs of a resource type that Kafka does not have. The key is a term id, and the value records
+ * where that term ends.
+ */
 const RESOURCE_TYPE = 1_018
 const open = 'open'
 
@@ -16,7 +19,7 @@ export function currentTermOf(image: Image): string | undefined {
   return undefined
 }
 
-/** Ends the current term and starts a new one at the given metadata index. */
+/** Ends the current term and starts a new one. The new term begins at the given metadata index. */
 export function termRecords(image: Image, id: string, index: number): ConfigRecord[] {
   const record = (key: string, value: string): ConfigRecord => configRecord(RESOURCE_TYPE, '', key, value)
   const current = currentTermOf(image)

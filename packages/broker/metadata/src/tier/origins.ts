@@ -10,11 +10,14 @@ import type { MetadataImage } from '../types.ts'
 export interface TopicHistory {
   /** Maps each term id to the metadata index at which the term ended, or to null if it has not ended. */
   readonly terms: Readonly<Record<string, number | null>>
-  /** An object with a lower leader epoch is valid regardless of its term, because that term was not restored. */
+  /**
+   * If an object's leader epoch is below this value, the object is valid regardless of its term, because that term was
+   * not restored.
+   */
   readonly uncheckedBelowEpoch: number
   /**
-   * An object with a metadata index below this value is valid regardless of its term. This is needed because a quorum
-   * that was recovered from a stale copy has no record of some of its own terms.
+   * An object with a metadata index below this value is valid regardless of its term. This is necessary because a
+   * quorum that was recovered from a stale copy does not know about some of its own earlier terms.
    */
   readonly uncheckedBelowIndex?: number
 }

@@ -37,7 +37,7 @@ const may = (acls: readonly Acl[], operation: number, name = 'orders', actor = a
   new AclRules(acls, closed).decide(actor, { operation, resourceType: AclResourceType.topic }, name).allowed
 
 describe('an authorization decision', () => {
-  test('requires an Allow rule and reports which rule applied', () => {
+  test('grants access only if there is an Allow rule, and reports which rule was applied', () => {
     const rules = new AclRules([acl({}), acl({ permission: deny, resourceName: 'o', patternType: prefixed })], closed)
     const read = { operation: AclOperation.read, resourceType: AclResourceType.topic }
     expect(rules.decide(alice, read, 'orders')).toMatchObject({ allowed: false, rule: { permission: deny } })
@@ -126,8 +126,8 @@ test('agrees with a naive search of the ACL list after any sequence of additions
       const store = new MetadataStore()
       const left: Acl[] = []
       for (const [index, { acl: one, remove, again }] of steps.entries()) {
-        // In most cases, remove an ACL that exists. In CVE-2024-27309, removing one of several ACLs disabled the
-        // others.
+        // Most removals should target an ACL that exists, because in CVE-2024-27309, removing one of several ACLs
+        // disabled the others.
         const chosen = remove ? (left[again] ?? one) : one
         const record: MetadataRecord = { type: remove ? 'removeAcl' : 'acl', acl: chosen }
         store.replay(index + 1, decodeMetadataBatch(encodeMetadataBatch([record])))

@@ -38,7 +38,7 @@ test.each([
   ['fe80::/10', ['fe80::1%1']],
   ['fe80::%1/10', ['fe80::1%1']],
   ['8000::/1', ['fe80::1%1', 'ffff::1']]
-])('the range %s matches the same clients as in Kafka', (range, clients) => {
+])('the range %s matches the same clients as it does in Kafka', (range, clients) => {
   expect([hostProblem(range), matching(range)]).toEqual([undefined, clients])
 })
 
@@ -64,7 +64,7 @@ test.each([
   ['::FFFF:10.0.0.5', ['10.0.0.5', '::ffff:10.0.0.5']],
   ['0:0:0:0:0:0:0:1', ['::1']],
   ['fe80:0:0:0:0:0:0:1', ['fe80::1%1']]
-])('the address %s matches its client in every notation', (host, clients) => {
+])('the ACL host %s matches the client address, regardless of the notation', (host, clients) => {
   expect([hostProblem(host), matching(host)]).toEqual([undefined, clients])
 })
 

@@ -103,7 +103,10 @@ export const shapes: fc.Arbitrary<Shape> = fc.record({
   oddities: fc.subarray([...oddities])
 })
 
-/** Generates a cluster with uneven racks and hosts, skewed sizes, and replicas in any valid position. */
+/**
+ * Generates a cluster with uneven racks and hosts and with skewed sizes. Its replicas may be placed anywhere that is
+ * valid.
+ */
 export function clusterOf(shape: Shape): Cluster {
   const random = randomFrom(shape.seed)
   const has = (oddity: Oddity): boolean => shape.oddities.includes(oddity)

@@ -23,7 +23,7 @@ function settle(start: Cluster): Cluster {
 }
 
 describe('planLeaders', () => {
-  test('only reorders replicas, and terminates', () => {
+  test('always terminates, and does nothing but reorder replicas', () => {
     fc.assert(
       fc.property(shapes, (shape) => {
         const { brokers, partitions } = settle(clusterOf(shape))

@@ -119,7 +119,7 @@ describe('planMoves', () => {
     return fc.record({ brokers: fc.oneof(few, many), racks: fc.constantFrom(0, 3), seed: fc.nat() })
   }
 
-  test('drains a broker and moves only a few replicas that belong to other brokers', () => {
+  test('drains a broker while moving only a few replicas from other brokers', () => {
     fc.assert(
       fc.property(sizesFrom(4), (size) => {
         const { cluster } = settle(evenCluster(size))

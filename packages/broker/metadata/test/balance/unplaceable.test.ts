@@ -23,14 +23,14 @@ describe('unplaceable', () => {
     ])
   })
 
-  test('lists partitions that would span fewer racks', () => {
+  test('lists partitions that would end up in fewer racks than they are in now', () => {
     const brokers = [broker(1, 'a'), broker(2, 'b'), broker(3, 'b')]
     expect(reasons(brokers, 1, partition('orders', 0, [1, 2]), partition('orders', 1, [1]))).toEqual([
       'orders-0 (1000 B) would be in fewer racks: no other broker in rack a can take it'
     ])
   })
 
-  test('lists partitions that would span fewer hosts', () => {
+  test('lists the partitions whose replicas would end up on fewer hosts', () => {
     const brokers = [broker(1, 'a', { host: 'h1' }), broker(2, 'a', { host: 'h2' }), broker(3, 'a', { host: 'h2' })]
     expect(reasons(brokers, 1, partition('orders', 0, [1, 2]), partition('orders', 1, [1]))).toEqual([
       'orders-0 (1000 B) would be on fewer hosts: no other broker on host h1 can take it'

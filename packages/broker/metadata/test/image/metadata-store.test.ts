@@ -254,7 +254,7 @@ describe('the delta of a batch', () => {
     expect(image.configOverrides(2, 'a.b').size).toBe(0)
   })
 
-  test('records of a replaced incarnation are ignored', () => {
+  test('records that refer to a replaced broker incarnation are ignored', () => {
     const image = new MetadataStore()
     image.replay(1, [{ type: 'registerBroker', registration: registration(1, 1) }])
     image.replay(2, [{ type: 'registerBroker', registration: registration(1, 2) }])

@@ -8,7 +8,7 @@ const entity = new Map([
 ])
 const sameEntity = new Map([...entity].toReversed())
 
-test('snapshots store quotas in a form that older brokers preserve as configs of an unknown resource', () => {
+test('snapshots store quotas in such a way that older brokers treat them as configs of an unknown resource and preserve them', () => {
   const store = new MetadataStore()
   const records = [
     quotaRecord(entity, 'producer_byte_rate', 1000),

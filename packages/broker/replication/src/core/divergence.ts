@@ -72,8 +72,9 @@ export function truncationPoint(
   const offset = Offset(Math.min(shared, own.logEndOffset))
   if (offset > own.logStartOffset && offset >= own.localStartOffset) return { kind: 'truncate', offset }
   // The follower's log would become empty, so the follower restarts at the leader's log start offset (B16). There is
-  // one exception: if the logs diverge exactly at the follower's own start offset, the follower had all committed
-  // records and has deleted them. Lowering its end offset would look like data loss if it later became the leader.
+  // one exception. If the logs diverge exactly at the follower's own start offset, then the follower had all of the
+  // committed records and has since deleted them. Lowering its end offset would look like data loss if the follower
+  // later became the leader.
   const hadAll = known !== undefined && offset === own.logStartOffset && offset > leader.logStartOffset
   return { kind: 'reset', offset: hadAll ? offset : leader.logStartOffset }
 }

@@ -1,8 +1,11 @@
 import type { BrokerId } from '@gregor/base'
 
-/** A follower counts as lost when its last confirmation is this old and `RECONNECT_MS` has also passed. */
+/**
+ * A follower counts as lost when its last confirmation is this old, provided that `RECONNECT_MS` has also passed since
+ * its stream ended.
+ */
 const LOST_MS = 2000
-/** How long a follower has to open a new stream. This allows for the case in which the leader itself was paused. */
+/** The time that a follower is given to open a new stream. This covers the case where the leader itself was paused. */
 const RECONNECT_MS = 500
 
 export interface ContactEnd {
@@ -22,7 +25,10 @@ interface Loss {
   readonly isCut: boolean
 }
 
-/** Scales the timeouts that start when a stream ends. Unscaled, they already tolerate a peer that is twice as slow. */
+/**
+ * Returns the scale factor for the timeouts that start when a stream ends. Even without scaling, those timeouts are
+ * long enough for a peer that is twice as slow as normal.
+ */
 export function graceFactor(slowness: number): number {
   return Math.max(1, slowness / 2)
 }
@@ -66,7 +72,10 @@ export class FollowerContacts {
     return nowMs - Math.max(confirmedMs, expectedMs) >= LOST_MS * factor && nowMs - endedMs >= RECONNECT_MS * factor
   }
 
-  /** Whether messages to or from the follower were lost. A connection reset is ignored, as it suggests a crash. */
+  /**
+   * Whether messages to or from the follower were lost. A connection reset does not count, because it suggests that the
+   * follower has crashed.
+   */
   isCut(follower: BrokerId): boolean {
     return this.#losses.get(follower)?.isCut === true
   }

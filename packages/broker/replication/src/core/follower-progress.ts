@@ -8,7 +8,10 @@ interface EndMark {
 
 /** The placeholder for a follower that has not reported an offset in this leader epoch. */
 const UNKNOWN_OFFSET = Offset(-1)
-/** Used if the follower's version does not report its log start offset. DeleteRecords does not wait for it. */
+/**
+ * Used if the follower runs a version that does not report its log start offset. DeleteRecords does not wait for such a
+ * follower.
+ */
 const NEVER_REPORTED = Offset(Number.MAX_SAFE_INTEGER)
 
 /**
@@ -38,7 +41,8 @@ export class FollowerProgress {
   #caughtUpMs: number
   /**
    * The leader's log end offset at time `atMs`. A follower that reaches this offset counts as caught up as of `atMs`.
-   * Only one such sample is kept, so the leader may notice up to one round late that the follower has caught up.
+   * Only one such sample is kept, so the leader may take up to one extra round to notice that the follower has caught
+   * up.
    */
   #mark: EndMark
 
@@ -107,12 +111,15 @@ export class FollowerProgress {
     return (this.#joinWait ??= new JoinWait())
   }
 
-  /** Whether the high watermark is waiting for the follower so that it can join the ISR. */
+  /** Whether the high watermark is being held back so that the follower can catch up and join the ISR. */
   get isJoining(): boolean {
     return this.#joinWait?.isActive === true
   }
 
-  /** True if the follower has all records, or if it was caught up in the last `lagTimeMaxMs` and can catch up again. */
+  /**
+   * True if the follower has all records. Also true if the follower was caught up at some point in the last
+   * `lagTimeMaxMs`, provided that it is able to catch up again.
+   */
   isCaughtUp(logEndOffset: Offset, nowMs: number, lagTimeMaxMs: number): boolean {
     return this.flushedOffset >= logEndOffset || (!this.lacksRoom && nowMs - this.#caughtUpMs <= lagTimeMaxMs)
   }

@@ -11,8 +11,8 @@ export interface IsrProposal {
 }
 
 /**
- * 'applied': the new ISR is in effect. 'refused': the old ISR remains in effect. 'undecided': the metadata will show
- * the result. 'stale': the metadata has already shown the result.
+ * 'applied': the new ISR is in effect. 'refused': the old ISR remains in effect. 'undecided': the result will be known
+ * from a later metadata update. 'stale': the result is already known from an earlier metadata update.
  */
 export type IsrResult = 'applied' | 'refused' | 'undecided' | 'stale'
 
@@ -61,7 +61,7 @@ export class IsrState {
     return more.length === 0 ? this.#current : [...this.#current, ...more]
   }
 
-  /** Whether a broker is in the ISR, or would be if a pending proposal has been applied. */
+  /** Whether a broker is in the ISR, or is in a pending ISR proposal that may already have been applied. */
   includes(broker: BrokerId): boolean {
     return this.#current.includes(broker) || this.#proposal?.isr.includes(broker) === true
   }

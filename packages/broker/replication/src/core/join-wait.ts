@@ -1,10 +1,16 @@
-/** A follower counts as nearly in sync if its lag is at most this long. */
+/** A follower counts as nearly in sync if it lags by no more than this many milliseconds. */
 const CLOSE_MS = 1000
-/** How long a follower that is nearly in sync is given to catch up on its own. After that, writes wait for it. */
+/**
+ * How long a nearly in-sync follower has to catch up on its own. After that, the leader delays writes so that the
+ * follower can catch up.
+ */
 const UNAIDED_MS = 3000
 /** Extra time to account for the delay before records are pushed. */
 const SLACK_MS = 20
-/** If a follower fails to catch up in time, the leader waits this long before it delays writes for it again. */
+/**
+ * If a follower fails to catch up in time, the leader waits this long before it again delays writes to let that
+ * follower catch up.
+ */
 const RETRY_MS = 5000
 
 export interface FollowerLag {
@@ -33,8 +39,8 @@ export class JoinWait {
   begin({ lagMs, pushMs, waitMsMax, nowMs }: FollowerLag): boolean {
     if (this.isActive) return false
     this.#closeSinceMs = lagMs <= CLOSE_MS ? (this.#closeSinceMs ?? nowMs) : undefined
-    // Even without a backlog, a new record can take as long as two pushes to arrive. It has to wait for the push in
-    // flight and is sent with the next one.
+    // Even without a backlog, it can take the duration of two pushes for a new record to reach the follower. The record
+    // has to wait for the in-flight push to complete, and is then sent in the next push.
     const hasNoBacklog = lagMs <= 2 * pushMs + SLACK_MS
     const staysClose = nowMs - (this.#closeSinceMs ?? nowMs) >= UNAIDED_MS
     if (nowMs < this.#notBeforeMs || lagMs > waitMsMax || !(hasNoBacklog || staysClose)) return false

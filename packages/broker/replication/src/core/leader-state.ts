@@ -11,7 +11,10 @@ export interface Leadership {
   readonly partitionEpoch: PartitionEpoch
   readonly replicas: readonly BrokerId[]
   readonly isr: readonly BrokerId[]
-  /** The replication factor, which caps `min.insync.replicas`. During a reassignment, `replicas` can be longer. */
+  /**
+   * The replication factor, which caps `min.insync.replicas`. During a reassignment, the `replicas` list can have more
+   * entries than this.
+   */
   readonly requiredReplicas?: number
 }
 
@@ -22,7 +25,10 @@ export interface LogPosition {
 
 /** The offset range that a replica must have before it joins the ISR. */
 export interface CommittedRange {
-  /** The replica must have deleted all records below this offset. Otherwise they would reappear if it became leader. */
+  /**
+   * The replica must have deleted all records below this offset. Otherwise, the deleted records would reappear if the
+   * replica became the leader.
+   */
   readonly logStartOffset: Offset
   readonly highWatermark: Offset
 }
@@ -112,7 +118,9 @@ export class LeaderState {
     return end < 0 ? undefined : end
   }
 
-  /** Returns the lowest log start offset of any active replica. The other replicas adopt it before they rejoin. */
+  /**
+   * Returns the lowest log start offset of any active replica. Inactive replicas adopt this offset before they rejoin.
+   */
   lowWatermark(ownStartOffset: Offset, brokers: BrokerDirectory): Offset {
     let low = ownStartOffset
     for (const [broker, { logStartOffset }] of this.#followers) {
@@ -195,13 +203,18 @@ export class LeaderState {
     return this.#propose('shrink', staying, this.#membersOf(staying, brokers, self))
   }
 
-  /** Whether the leader has lost contact with all in-sync followers, and they could accept writes without it. */
+  /**
+   * Whether the leader has lost contact with all of its in-sync followers, and there are enough of those followers to
+   * accept writes without the leader.
+   */
   isOutnumbered(lost: readonly BrokerId[], minInsyncReplicas: number): boolean {
     const needed = this.neededInSync(minInsyncReplicas)
     return needed > 1 && lost.length >= needed && lost.length === this.isr.current.length - 1
   }
 
-  /** Makes the high watermark wait for a follower that is nearly in sync. Returns whether a wait started. */
+  /**
+   * Makes the high watermark wait for a follower that is nearly in sync. Returns true if this call started the wait.
+   */
   awaitJoin(broker: BrokerId, lag: Omit<FollowerLag, 'lagMs'>, brokers: BrokerDirectory): boolean {
     const follower = this.#followers.get(broker)
     if (follower === undefined || this.isr.includes(broker) || !follower.attached || follower.lacksRoom) return false
@@ -222,14 +235,15 @@ export class LeaderState {
     return this.isr.includes(broker) || this.#followers.get(broker)?.isJoining === true
   }
 
-  /** Returns the current ISR in the format that requests to the controller use. */
+  /** Returns the current ISR in the format used in requests to the controller. */
   members(brokers: BrokerDirectory, self: IsrMember): readonly IsrMember[] {
     return this.#membersOf(this.isr.current, brokers, self)
   }
 
   /**
-   * Proposes adding followers to the ISR. A follower qualifies if it has every record that is or may be committed. It
-   * must no longer hold any records that were deleted. The broker epoch that it reported must match the metadata.
+   * Proposes adding followers to the ISR. To qualify, a follower must have every record that is or may be committed,
+   * and it must no longer hold any deleted records. In addition, the broker epoch that it reported must match the epoch
+   * in the metadata.
    */
   proposeExpand(committed: CommittedRange, brokers: BrokerDirectory, self: IsrMember): IsrProposal | undefined {
     if (this.isr.proposal !== undefined || !this.isUnderReplicated()) return undefined
@@ -241,8 +255,8 @@ export class LeaderState {
 
   /**
    * Returns the ISR to request when this broker hands over leadership because of low disk space. This is normally the
-   * current ISR. If the disk is so full that this broker cannot even be a follower, the broker is left out, provided
-   * that enough other replicas are in sync.
+   * current ISR. However, the disk may be so full that this broker cannot even be a follower. In that case, the broker
+   * is left out of the ISR, provided that enough other replicas are in sync.
    */
   successors(
     room: DiskSpaceState,
@@ -278,7 +292,10 @@ export class LeaderState {
     )
   }
 
-  /** Uses the epoch that each broker reported to this leader, or else the one in the metadata. (KIP-903, B21) */
+  /**
+   * Uses the broker epoch that each broker reported to this leader. If a broker has not reported one, uses the epoch in
+   * the metadata. (KIP-903, B21)
+   */
   #membersOf(wanted: readonly BrokerId[], brokers: BrokerDirectory, self: IsrMember): readonly IsrMember[] {
     return wanted.map((brokerId) => {
       if (brokerId === this.#self) return self
@@ -298,8 +315,8 @@ export class LeaderState {
     for (const broker of this.#followers.keys()) if (!this.#replicas.includes(broker)) this.#followers.delete(broker)
     for (const broker of this.#replicas) {
       if (broker === this.#self || this.#followers.has(broker)) continue
-      // An ISR member gets a grace period before it must report for the first time. Other followers have to catch up
-      // first.
+      // A follower in the ISR gets a grace period in which to send its first report. Followers outside the ISR have to
+      // catch up first.
       const caughtUpMs = this.isr.current.includes(broker) ? nowMs : Number.NEGATIVE_INFINITY
       this.#followers.set(broker, new FollowerProgress({ caughtUpMs, logEndOffset, nowMs }))
     }

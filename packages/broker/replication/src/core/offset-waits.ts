@@ -15,7 +15,10 @@ interface Item {
   readonly wait: OffsetWait
 }
 
-/** Waiters that finished early are purged once there are at least this many and they make up over half of the queue. */
+/**
+ * Waiters that finished early are purged once their number reaches this threshold, provided that they also make up more
+ * than half of the queue.
+ */
 const SWEEP_MIN = 64
 
 /** The waiters of one partition. They are ordered by offset, so `advance` visits only the waiters that it completes. */
@@ -28,7 +31,9 @@ export class OffsetWaits {
     return this.#items.length - this.#head
   }
 
-  /** Offsets almost always arrive in order. Only a resent batch waits for an older offset. */
+  /**
+   * Offsets are almost always added in order. The only exception is a resent batch, which waits for an older offset.
+   */
   add(offset: Offset, wait: OffsetWait): void {
     let at = this.#items.length
     while (at > this.#head && this.#items[at - 1]!.offset > offset) at--
@@ -53,7 +58,7 @@ export class OffsetWaits {
     for (const { wait } of lost) if (!wait.over) wait.lost()
   }
 
-  /** Called when the position may not advance for an indefinite time. Gives each waiter a chance to finish early. */
+  /** Called when the position might be stuck indefinitely. Gives each waiter a chance to finish early. */
   stall(): void {
     for (const { wait } of this.#items.slice(this.#head)) if (!wait.over) wait.stalled?.()
   }

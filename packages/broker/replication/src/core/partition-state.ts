@@ -13,7 +13,10 @@ export interface FollowerState {
   readonly leaderEpoch: LeaderEpoch
 }
 
-/** This broker cannot use its replica. Either the disk failed, or the replica must not be the leader in this epoch. */
+/**
+ * This broker cannot use its replica, either because the disk failed or because the replica is not allowed to be the
+ * leader in this epoch.
+ */
 interface OfflineState {
   readonly kind: 'offline'
   readonly leaderEpoch: LeaderEpoch

@@ -16,7 +16,7 @@ export interface WindowBytes {
   readonly catchUp: number
 }
 
-/** The pushes of one partition that are not acknowledged yet, in order. */
+/** The unacknowledged pushes for one partition, in order. */
 export class PushWindow {
   #sent: Sent[] = []
   #head = 0

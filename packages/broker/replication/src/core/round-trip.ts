@@ -1,6 +1,6 @@
 /** The length of a measurement period. The estimate is the shortest round trip in the current or previous period. */
 const PERIOD_MS = 1500
-/** Under load, queueing can delay every message in a sampling period by this much. */
+/** Under load, queueing can add this much delay to every message in a sampling period. */
 const QUEUEING_MS = 20
 
 /** Estimates the network round-trip time to a peer. The samples also include time spent in queues. */
@@ -20,7 +20,10 @@ export class RoundTrip {
     this.#shortestMs = Math.min(this.#shortestMs, this.#currentMs)
   }
 
-  /** The shortest round trip so far, or 0 if there is none. It rises only if the network has clearly slowed down. */
+  /**
+   * The shortest round-trip time measured so far, or 0 if none has been measured. The value increases only if the
+   * network has clearly slowed down.
+   */
   get ms(): number {
     if (this.#shortestMs === Infinity) return 0
     const recentMs = Math.min(this.#currentMs, this.#previousMs)

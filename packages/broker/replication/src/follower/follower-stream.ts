@@ -28,7 +28,10 @@ export interface FollowerStreamHost {
 /** Maximum number of follow requests per message. */
 const FOLLOWS_PER_MESSAGE_MAX = 1000
 
-/** The stream to one leader, shared by all of its partitions. It is reopened as long as a partition needs it. */
+/**
+ * The stream to one leader. All partitions that are replicated from that leader share the stream. If the stream closes
+ * while any partition still needs it, it is reopened.
+ */
 export class FollowerStream {
   readonly leader: BrokerId
   readonly #host: FollowerStreamHost
@@ -45,7 +48,10 @@ export class FollowerStream {
   #attempts = 0
   #nextHandle = 1
   #mustSendBrokerEpoch = false
-  /** The leader's clock minus the local clock, as of the leader's last message. Undefined after the echo is sent. */
+  /**
+   * The leader's clock minus the local clock, as of the leader's last message. It is reset to undefined once that
+   * message's timestamp has been echoed back to the leader.
+   */
   #leaderClockOffsetMs: number | undefined
   /** The first timestamp is echoed immediately, since the leader is waiting for it. Later echoes are piggybacked. */
   #echoPhase: 'none' | 'due' | 'sent' = 'none'

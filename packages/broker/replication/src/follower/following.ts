@@ -23,7 +23,7 @@ export class Following {
   refused = false
   /** Bytes that have arrived since the last acknowledgement. */
   takenBytes = 0
-  /** The leader's high watermark. This replica is out of sync if its log end offset is lower. */
+  /** The leader's high watermark. This replica is out of sync if its log end offset is below this value. */
   committedEnd = 0
   /** Incremented with each follow request. Responses to earlier requests are ignored. */
   session = 0

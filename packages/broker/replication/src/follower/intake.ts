@@ -14,7 +14,10 @@ export class Intake {
     this.#context = context
   }
 
-  /** Whether the acknowledgement has to wait. If so, `resume` is called when it may be retried. */
+  /**
+   * Returns true if the acknowledgement has to wait. In that case, `resume` is called when the acknowledgement can be
+   * retried.
+   */
   holds(following: Following, resume: () => void): boolean {
     const bytes = following.takenBytes
     if (bytes === 0) return false

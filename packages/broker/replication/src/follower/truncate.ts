@@ -3,7 +3,7 @@ import type { Push } from '@gregor/rpc'
 import type { Truncation } from '../core/divergence.ts'
 import type { Partition } from '../partition.ts'
 
-/** The log starts at `offset`, but the records that `prefix` covers exist only in tiered storage. */
+/** The log starts at `offset`, but the records in the range described by `prefix` exist only in tiered storage. */
 export interface AfterTier {
   readonly kind: 'after-tier'
   readonly offset: Offset

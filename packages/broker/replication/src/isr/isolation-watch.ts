@@ -20,7 +20,10 @@ export class IsolationWatch {
     this.#partitions = partitions
   }
 
-  /** Set if this broker cannot reach the controller and either is an isolated leader or follows one. */
+  /**
+   * Set if this broker cannot reach the controller and is also either an isolated leader or a follower of an isolated
+   * leader.
+   */
   get current(): Isolation | undefined {
     if (!hasLostController(this.#context)) return undefined
     const isReported = this.#context.clock.monotonicMs() - this.#reportedMs <= REPORT_AGE_MS_MAX

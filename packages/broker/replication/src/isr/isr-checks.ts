@@ -4,7 +4,9 @@ import type { ReplicationContext } from '../context.ts'
 export interface CheckedIsr {
   readonly hasLaggingFollowers: boolean
   maybeShrinkIsr(): void
-  /** Performs all ISR work that is due. It removes followers, adds followers, and ends the waits that have expired. */
+  /**
+   * Performs all ISR work that is due: removing followers, adding followers, and ending any waits that have expired.
+   */
   reviewIsr(): void
 }
 
@@ -21,7 +23,10 @@ export class IsrChecks {
     this.#context = context
   }
 
-  /** Watches a partition whose in-sync followers may be lagging, so that they are removed if the lag persists. */
+  /**
+   * Starts watching a partition whose in-sync followers may be lagging. If a follower keeps lagging, it is removed from
+   * the ISR.
+   */
   watchLaggingFollowers(partition: CheckedIsr): void {
     if (this.#closed || this.#lagging.has(partition)) return
     this.#lagging.add(partition)

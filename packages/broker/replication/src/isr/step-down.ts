@@ -55,7 +55,7 @@ export class StepDown implements AlterPartitionItem {
   answered({ errorCode, leader }: IsrChangeOutcome, level: 'debug' | 'info'): undefined {
     const { self, logger, clock } = this.#context
     if (errorCode !== ErrorCode.NONE) this.#notBeforeMs = clock.monotonicMs() + RETRY_MS
-    // A controller that runs the first release accepts the request but does not change the leader.
+    // If the controller is running the first release of Gregor, it accepts the request but does not change the leader.
     else if (leader !== self.brokerId) {
       const fields = { partition: this.#partition.name, leader }
       logger[level](fields, 'Resigned leadership because no in-sync follower is connected')

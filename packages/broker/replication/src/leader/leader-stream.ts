@@ -31,8 +31,8 @@ export class LeaderStream {
   readonly #stream: LeadStream
   readonly #sessions = new Map<number, PushSession>()
   /**
-   * The follow requests that are waiting for this broker's metadata to catch up, by partition. `#parkedAt` maps handles
-   * to partitions.
+   * Follow requests that are waiting for this broker's metadata to catch up. The map is keyed by partition. `#parkedAt`
+   * maps each handle to its partition.
    */
   readonly #parked = new Map<string, FollowPartition>()
   readonly #parkedAt = new Map<number, string>()
@@ -104,7 +104,10 @@ export class LeaderStream {
     return this.#pusher.load
   }
 
-  /** Responds to a follow request that was waiting for this broker to change its role in the partition. */
+  /**
+   * Called when this broker's role for the partition changes. Responds to the follow request that was waiting for the
+   * change, if any.
+   */
   roleChanged(partition: Partition): void {
     const parked = this.#parked.get(keyOf(partition.topicId, partition.index))
     if (parked !== undefined) this.#follow(parked)
@@ -253,8 +256,8 @@ export class LeaderStream {
   }
 
   /**
-   * Updates a follow request that is still waiting, because the follower reports each new flushed offset or start
-   * offset only once.
+   * Updates a follow request that is still waiting. This is necessary because the follower reports each new flushed
+   * offset or start offset only once.
    */
   #acknowledgeParked({ handle, session, flushedOffset, logStartOffset }: Acknowledge): void {
     const key = this.#parkedAt.get(handle)

@@ -61,7 +61,10 @@ export class LeaderStreams {
     for (const stream of this.#streams) stream.close()
   }
 
-  /** Each window shrinks as followers are added. This limits the memory that stalled followers can tie up. */
+  /**
+   * The more followers there are, the smaller each stream's window is. This limits the memory that stalled followers
+   * can tie up.
+   */
   #windowBytes(): number {
     const { config, limits } = this.#ports.context
     const shareBytes = limits.streamsWindowBytes / Math.max(1, this.#streams.size)
@@ -93,7 +96,7 @@ export class LeaderStreams {
     // This broker may be the one that is isolated.
     this.#ports.context.controller.probe()
     if (end.kind !== 'broken') return
-    this.#ports.context.logger.info({ follower, reason: end.message }, 'The stream of a follower broke')
+    this.#ports.context.logger.info({ follower, reason: end.message }, 'The replication stream to a follower broke')
     this.#ports.reportPeerDown(follower)
   }
 }

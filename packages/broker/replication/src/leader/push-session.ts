@@ -95,8 +95,8 @@ export class PushSession implements FollowerSession {
   }
 
   /**
-   * The number of unsent bytes that were produced after the follower fell out of sync. They are not throttled, so that
-   * the follower can catch up.
+   * The number of unsent bytes that were produced after the follower fell out of sync. These bytes are exempt from
+   * throttling so that the follower can catch up.
    */
   get freshBytes(): number {
     return this.partition.appendedBytes - this.#countedBytes
@@ -106,7 +106,7 @@ export class PushSession implements FollowerSession {
     this.#countedBytes = this.partition.appendedBytes
   }
 
-  /** Returns the number of sent bytes that reduce the follower's backlog. */
+  /** Returns how many of the sent bytes went toward reducing the follower's backlog. */
   countCatchUp(sentBytes: number): number {
     const fresh = Math.min(sentBytes, this.freshBytes)
     this.#countedBytes += fresh

@@ -20,9 +20,9 @@ import { restartFollower } from './restart-follower.ts'
 const OVERDUE_MS = 1000
 
 /**
- * A file read stops at the end of its segment. Further reads start without waiting for an acknowledgement until this
- * many bytes are in flight. Otherwise a follower might never catch up on a log that rolls a small segment with every
- * flush.
+ * A file read stops at the end of its segment. As long as fewer than this many bytes are in flight, the leader starts
+ * the next read without waiting for an acknowledgement. Otherwise a follower might never catch up on a log that rolls a
+ * small segment with every flush.
  */
 const CATCH_UP_BYTES_MIN = 65_536
 
@@ -97,7 +97,10 @@ export class Pusher implements SessionOwner {
     })
   }
 
-  /** Holds back new records while the follower is busy, since they would have to wait for its next flush anyway. */
+  /**
+   * Holds back new records while the follower is busy, since they would have to wait for the follower's next flush
+   * anyway.
+   */
   wake(session: PushSession): void {
     this.#dirty.add(session)
     if (this.#inFlight.size === 0) this.#pump.scheduleNow()
@@ -179,7 +182,10 @@ export class Pusher implements SessionOwner {
     if (this.#inParts.size > 0 && this.#stream.writable) this.#pump.ask()
   }
 
-  /** Schedules a check for overdue pushes. Called when the window is full or catch-up has used up its half. */
+  /**
+   * Schedules a check for overdue pushes. Called when the window is full, or when catch-up traffic has used up its half
+   * of the window.
+   */
   #awaitOverdue(): void {
     if (this.#awaitsOverdue) return
     this.#awaitsOverdue = true
@@ -236,7 +242,10 @@ export class Pusher implements SessionOwner {
     return true
   }
 
-  /** Whether the pushes in flight are large enough that the next push should not wait for their acknowledgement. */
+  /**
+   * Whether the in-flight pushes are so large that the next push should be sent without waiting for them to be
+   * acknowledged.
+   */
   #mayOverlap(session: PushSession): boolean {
     const { largePushBytes, largePushesAheadMax } = this.#context.limits
     const { pushes, bytes } = session.window
@@ -244,7 +253,10 @@ export class Pusher implements SessionOwner {
     return areLarge && pushes < largePushesAheadMax && !this.#isPacedByFollower(session)
   }
 
-  /** A push may end early to avoid a copy, unless the number of pushes limits the follower's throughput. */
+  /**
+   * A push may end early to avoid a copy. This is not allowed if the follower's throughput is limited by the number of
+   * pushes.
+   */
   #enoughBytes(session: PushSession): number {
     const { largePushBytes, pushSpacingMs } = this.#context.limits
     const isDistant = this.#stream.roundTripMs() >= pushSpacingMs

@@ -18,7 +18,10 @@ export interface DamagedReplicasPorts {
 interface Damaged {
   readonly damage: Error
   readonly withdrawal: AlterPartitionItem
-  /** The leader epoch in which the controller removed the replica from the ISR, or undefined if it has not yet. */
+  /**
+   * The leader epoch in which the controller removed the replica from the ISR, or undefined if the replica has not been
+   * removed yet.
+   */
   withdrawnIn: LeaderEpoch | undefined
   refusals: number
 }
@@ -58,8 +61,8 @@ export class DamagedReplicas {
   }
 
   /**
-   * Whether the replica may restart with an empty log. The controller must have removed it from the ISR, and another
-   * broker must be the leader in that epoch or a later one.
+   * Whether the replica may restart with an empty log. The controller must have removed the replica from the ISR. In
+   * addition, another broker must be the leader, either in the leader epoch of that removal or in a later one.
    */
   mayStartEmpty(partition: Partition): boolean {
     const damaged = this.#damaged.get(partition)
@@ -68,7 +71,10 @@ export class DamagedReplicas {
     return leader !== NO_BROKER && leader !== this.#ports.context.self.brokerId && this.#ports.logs.usable
   }
 
-  /** Called if the metadata changes before the replica has restarted. It may have won an unclean election. */
+  /**
+   * Called if the metadata changes before the replica has restarted. The replica may have won an unclean election in
+   * the meantime.
+   */
   recheck(partition: Partition): void {
     const damaged = this.#damaged.get(partition)
     const leads = partition.metadata.leader === this.#ports.context.self.brokerId
@@ -77,7 +83,10 @@ export class DamagedReplicas {
     this.#ports.alterPartition.submit(damaged.withdrawal)
   }
 
-  /** Renames the replica's log directory without creating a new log. On failure, the replica is still damaged. */
+  /**
+   * Renames the replica's log directory, but does not create a new log. If this fails, the replica remains marked as
+   * damaged.
+   */
   async setAside(partition: Partition): Promise<void> {
     const { context, logs } = this.#ports
     const { leader, leaderEpoch } = partition.metadata

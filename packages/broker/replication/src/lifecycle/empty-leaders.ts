@@ -46,7 +46,10 @@ export class EmptyLeaders {
     else if (isr.length > 1 || leaderEpoch === firstEpoch) this.#complete.add(partition)
   }
 
-  /** Decides whether an elected replica can lead now. If it cannot, it waits for `onResponse` or prepares its log. */
+  /**
+   * Decides whether an elected replica can become the leader now. If it cannot, the replica must either wait for
+   * `onResponse` or prepare its log.
+   */
   nextStep(partition: Partition, log: PartitionLog): 'lead' | 'wait' | (() => Promise<void>) {
     const lookup = this.#lookups.get(partition)
     if (lookup === undefined) {
@@ -94,8 +97,8 @@ export class EmptyLeaders {
   }
 
   /**
-   * Whether the partition is probably just empty and has not lost data. If so, an outage of tiered storage should not
-   * block producers.
+   * Whether the log is probably empty because the partition has no records, rather than because data was lost. If so, a
+   * tiered storage outage should not block producers.
    */
   #looksIntact({ name, topicId, index, metadata }: Partition, { lastEpoch, logEndOffset }: PartitionLog): boolean {
     const { context, logs } = this.#ports

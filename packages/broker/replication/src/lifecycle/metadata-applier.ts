@@ -63,9 +63,9 @@ export class MetadataApplier {
   }
 
   /**
-   * Starts applying metadata once it contains this process's registration. Earlier metadata is outdated. If the broker
-   * acted on it, the broker could resume the leadership of an earlier process, or delete a replica that was moved away
-   * and then moved back. (B1, B8)
+   * Starts applying the metadata once the metadata contains this process's registration. Any earlier metadata is
+   * outdated. If the broker acted on outdated metadata, it could resume leading a partition that an earlier process had
+   * led, or it could delete a replica that was moved away and then moved back. (B1, B8)
    */
   #maybeBegin(): void {
     const { context, lifecycle } = this.#ports

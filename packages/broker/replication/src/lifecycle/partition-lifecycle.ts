@@ -39,7 +39,10 @@ export class PartitionLifecycle implements PartitionHost {
   readonly #emptyLeaders: EmptyLeaders
   /** Partitions that have given up their old role (leader or follower) and are waiting for the new one. */
   readonly #next: TimeSlicedQueue<Partition>
-  /** The deletions in progress, by name. A new partition with the same name must wait for the directory. */
+  /**
+   * The deletions in progress, by partition name. A new partition with the same name must wait until the old directory
+   * has been deleted.
+   */
   readonly #deleting = new Map<string, Promise<void>>()
   readonly #openings = new Set<Partition>()
   #closed = false
@@ -233,7 +236,9 @@ export class PartitionLifecycle implements PartitionHost {
     })
   }
 
-  /** The metadata update for the ISR removal may have arrived before the controller's response. */
+  /**
+   * The metadata update that removes the replica from the ISR may have arrived before the controller's response did.
+   */
   #onWithdrawn(partition: Partition): void {
     if (!this.#damaged.mayStartEmpty(partition) || partition.busy !== undefined) return
     partition.leaveRole()
@@ -305,7 +310,7 @@ interface DeletedLog extends Pick<LogIdentity, 'topicId' | 'partition'> {
   readonly name: string
 }
 
-/** If a log dir has failed, its partitions log only a warning, because the failure was already logged as an error. */
+/** When a log dir fails, the failure is logged as an error. Each affected partition therefore logs only a warning. */
 function levelOf(failure: Error): 'warn' | 'error' {
   return failure instanceof LogDirOfflineError ? 'warn' : 'error'
 }

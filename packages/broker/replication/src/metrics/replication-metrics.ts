@@ -45,7 +45,7 @@ export const replicationMetrics = defineMetrics({
   isrExpands: {
     name: 'kafka_server_replicamanager_isrexpands_total',
     type: 'counter',
-    help: 'Additions to an ISR that this broker requested as the leader.'
+    help: 'ISR additions that this broker requested while it was the leader.'
   },
   failedIsrUpdates: {
     name: 'kafka_server_replicamanager_failedisrupdates_total',
@@ -61,7 +61,7 @@ export const replicationMetrics = defineMetrics({
   messagesIn: {
     name: 'kafka_server_brokertopicmetrics_messagesin_total',
     type: 'counter',
-    help: 'Records appended for producers.',
+    help: 'Records appended on behalf of producers.',
     labels: ['topic']
   },
   bytesOut: {
@@ -91,13 +91,13 @@ export const replicationMetrics = defineMetrics({
   fetchRequests: {
     name: 'kafka_server_brokertopicmetrics_totalfetchrequests_total',
     type: 'counter',
-    help: 'Number of times that a partition was read for a fetch request from a consumer.',
+    help: 'Number of partition reads performed for consumer fetch requests.',
     labels: ['topic']
   },
   failedProduces: {
     name: 'kafka_server_brokertopicmetrics_failedproducerequests_total',
     type: 'counter',
-    help: 'Batches from producers that failed or were rejected. This excludes errors that clients cause (such as an oversized batch) or handle themselves (such as a leader change).',
+    help: 'Produced batches that failed or were rejected. This excludes errors that are caused by the client (such as an oversized batch) and errors that the client handles on its own (such as a leader change).',
     labels: ['topic']
   },
   failedFetches: {
@@ -216,7 +216,7 @@ export const replicationMetrics = defineMetrics({
   followerBytesOut: {
     name: 'gregor_replication_follower_read_bytes_total',
     type: 'counter',
-    help: 'Bytes of record batches that this broker has served as a follower to consumers in the same rack (replica.selector.class).'
+    help: 'Bytes of record batches that this broker, acting as a follower, has served to consumers in the same rack (replica.selector.class).'
   },
   catchUpBytesLeft: {
     name: 'gregor_replication_catchup_bytes_left',

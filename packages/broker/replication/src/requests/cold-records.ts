@@ -4,7 +4,10 @@ import type { PartitionOrigin } from '@gregor/metadata'
 
 /** The records that exist only in tiered storage: from the log start offset up to the local start offset (KIP-405). */
 export interface ColdRecords {
-  /** `remote.fetch.max.wait.ms`: how long an empty fetch waits for these records, even if its max wait is shorter. */
+  /**
+   * `remote.fetch.max.wait.ms`: how long a fetch that has no data yet waits for these records. It applies even if the
+   * fetch request specifies a shorter max wait.
+   */
   readonly waitMs: number
   /**
    * Returns undefined if `read` would not have to wait for tiered storage. Otherwise starts fetching the missing data,

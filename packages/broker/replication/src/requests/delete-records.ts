@@ -48,7 +48,7 @@ export class RecordDeleter {
 
   #untilDeleted({ partition, leader, log }: Led, offset: Offset, timeoutMs: number): Promise<DeleteRecordsOutcome> {
     const { context, timeouts } = this.#ports
-    // This broker may remain the leader in a new epoch while the request is waiting.
+    // While the request is waiting, this broker may start a new leader epoch in which it is still the leader.
     const answer = (errorCode: number): DeleteRecordsOutcome => {
       const present = partition.leader ?? leader
       return { errorCode, lowWatermark: present.lowWatermark(log.savedStartOffset, context.brokers) }
@@ -79,7 +79,10 @@ export class RecordDeleter {
   }
 }
 
-/** Avoids OFFSET_OUT_OF_RANGE if this leader may have been replaced or does not yet know what is committed (P12). */
+/**
+ * Returns NOT_LEADER_OR_FOLLOWER instead of OFFSET_OUT_OF_RANGE if this leader might have been replaced, or if it does
+ * not yet know which records are committed (P12).
+ */
 function outOfRangeCode({ leader, log, partition }: Led): number {
   const isInContact = leader.isInContact(partition.settings['min.insync.replicas'])
   const isCertain = leader.knowsCommitted(log.highWatermark) && isInContact

@@ -74,7 +74,10 @@ export function readableBytes(
   return Math.max(1, Math.min(maxBytes, log.bytesBetween(fetchOffset, limit)))
 }
 
-/** Returns the diverging epoch if the client has read past the end of its epoch on this leader (KIP-320, KIP-595). */
+/**
+ * Returns the diverging epoch if the client has read past the offset where its last fetched epoch ends in this leader's
+ * log (KIP-320, KIP-595).
+ */
 function divergence(
   log: PartitionLog,
   entry: { fetchOffset: Offset; lastFetchedEpoch: LeaderEpoch }

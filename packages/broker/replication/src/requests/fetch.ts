@@ -35,15 +35,18 @@ export class Fetcher {
     return () => fetch.stop()
   }
 
-  /** Completes a satisfied fetch at the end of the event-loop iteration. Records that arrive by then are included. */
+  /**
+   * Completes a satisfied fetch at the end of the current event-loop iteration. The response includes any records that
+   * arrive in the meantime.
+   */
   completeSoon(fetch: DelayedFetch): void {
     this.#ready.add(fetch)
     this.#completeReady.ask()
   }
 
   /**
-   * Returns the set of fetches that are waiting for these records. If each fetch chained on the promise instead, the
-   * fetch and its response would stay in memory until the records arrived.
+   * Returns the set of fetches that are waiting for these records. If each fetch attached its own callback to the
+   * promise instead, the fetch and its response would stay in memory until the records arrived.
    */
   waitingFor(coming: Promise<void>): Set<DelayedFetch> {
     const known = this.#waitingForTier.get(coming)
@@ -122,7 +125,10 @@ class DelayedFetch implements FetchWatcher, Expiring {
       : this.#available < Math.max(1, minBytes)
   }
 
-  /** Treats records as unavailable while they load from tiered storage, so that other partitions are not delayed. */
+  /**
+   * Treats records as unavailable while they are being loaded from tiered storage, so that other partitions are not
+   * delayed.
+   */
   #waitsForTier({ fetchOffset }: FetchEntry, { log }: Readable): boolean {
     const cold = this.#fetcher.context.coldRecordsOf?.(log)
     const coming = cold?.prepare(fetchOffset)

@@ -126,7 +126,7 @@ function latest({ leader, log }: Led, readCommitted: boolean): ListOffsetOutcome
   return { errorCode: ErrorCode.NONE, offset, timestampMs: NO_TIMESTAMP, leaderEpoch: leader.leaderEpoch }
 }
 
-/** Returns the last tiered offset (KIP-1005), or the first offset that is not tiered (KIP-1023). */
+/** Returns either the last offset that is in tiered storage (KIP-1005) or the first offset that is not (KIP-1023). */
 function endOfTier(led: Led, spec: number): ListOffsetOutcome {
   const { tierEndOffset, logStartOffset } = led.log
   if (tierEndOffset < 0) return withoutOffset(ErrorCode.NONE)

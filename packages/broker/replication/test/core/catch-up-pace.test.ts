@@ -51,7 +51,7 @@ describe('the latency baseline', () => {
     expect(latency.judge({ learn: false })).toBe(true)
   })
 
-  test('tolerates a spike after a few quiet seconds if at most one request in a hundred is slow', () => {
+  test('tolerates a spike that follows a few quiet seconds, as long as no more than one request in a hundred is slow', () => {
     const latency = quiet()
     const verdicts = [0, 0, 0, 4, 4].map((slow) => {
       observe(latency, 100 - slow, 2)

@@ -64,7 +64,7 @@ describe('a follower that is about to join the ISR', () => {
     return leader
   }
 
-  test('holds back the high watermark until it is proposed for the ISR', () => {
+  test('holds back the high watermark until the leader proposes adding the follower to the ISR', () => {
     const leader = leaderWithLaggard()
     expect(leader.awaitJoin(three, lag(10_100, 100), allActive)).toBe(true)
     expect(leader.committedEnd(Offset(20), 2)).toBe(10)
@@ -86,7 +86,7 @@ describe('a follower that is about to join the ISR', () => {
     expect(leader.awaitJoin(three, lag(16_100, 100), allActive)).toBe(true)
   })
 
-  test('holds back the high watermark despite a backlog, but only after its lag has stayed below 1 s for 3 s', () => {
+  test('even if it has a backlog, the follower holds back the high watermark once its lag has stayed below 1 s for 3 s, but no earlier', () => {
     const leader = leaderWithLaggard()
     const begun = [1, 2, 3, 4, 5, 6, 7].map((step) => {
       const nowMs = 10_100 + 500 * step
@@ -156,7 +156,7 @@ describe('the high watermark', () => {
     expect(leader.committedEnd(Offset(9), 1)).toBe(4)
   })
 
-  test('P12, B20: covers all committed records only once it has passed the start of the leader epoch', () => {
+  test('P12, B20: is known to cover all committed records only after it has reached the start of the leader epoch', () => {
     const leader = leaderOf([one, two], { end: 100 })
     expect(leader.knowsCommitted(Offset(99))).toBe(false)
     expect(leader.knowsCommitted(Offset(100))).toBe(true)
@@ -179,7 +179,7 @@ describe('leaving the ISR', () => {
     expect(shrink(leader, 5, 1_000_000)).toBeUndefined()
   })
 
-  test('time during which a partition is idle does not count as lag', () => {
+  test('the time that a partition spends idle does not count as lag', () => {
     const leader = leaderOf([one, two])
     attach(leader, two, 5)
     leader.beforeAppend(position(5, 1_000_000))
@@ -197,7 +197,7 @@ describe('leaving the ISR', () => {
     }
   })
 
-  test('a follower that advances more slowly than the leader is removed', () => {
+  test('a follower is removed if it advances more slowly than the leader', () => {
     const leader = leaderOf([one, two], { end: 1000 })
     attach(leader, two, 0, { end: 1000 })
     for (let step = 1; step <= 20; step++) leader.follower(two)!.acknowledge(Offset(step), Offset(2000), step * 1000)
@@ -216,7 +216,7 @@ describe('joining the ISR', () => {
     })
   })
 
-  test("P12, B20: a follower cannot join just by reaching a new leader's high watermark, which may be stale", () => {
+  test("P12, B20: a follower cannot join just by reaching a new leader's high watermark, because that high watermark may be stale", () => {
     const leader = leaderOf([one, two], { end: 8 })
     attach(leader, three, 7)
     expect(leader.proposeExpand(below(6), allActive, self)).toBeUndefined()
@@ -270,14 +270,14 @@ describe('an ISR proposal', () => {
     expect(leader.proposeExpand(below(4), allActive, self)).toBeUndefined()
   })
 
-  test('becomes the ISR on success', () => {
+  test('becomes the current ISR when the proposal is accepted', () => {
     const leader = proposed()
     expect(leader.applyOutcome(answer({}), position(4))).toBe('applied')
     expect(leader.isr.current).toEqual([one, two])
     expect(leader.isr.partitionEpoch).toBe(6)
   })
 
-  test('ends when it is rejected for the same partition epoch', () => {
+  test('is dropped if the rejection carries the same partition epoch as the proposal', () => {
     const leader = proposed()
     const refusal = answer({ errorCode: 107, partitionEpoch: PartitionEpoch(5) })
     expect(leader.applyOutcome(refusal, position(4))).toBe('refused')
@@ -305,7 +305,7 @@ describe('an ISR proposal', () => {
     expect(leader.applyOutcome(refusal, position(4))).toBe('undecided')
   })
 
-  test('stays pending after FENCED_LEADER_EPOCH, because only metadata ends a leadership', () => {
+  test('stays pending after FENCED_LEADER_EPOCH, because a broker stops being the leader only when the metadata says so', () => {
     const leader = proposed()
     const refusal = answer({ errorCode: 74, leaderEpoch: LeaderEpoch(4), partitionEpoch: PartitionEpoch(7) })
     expect(leader.applyOutcome(refusal, position(4))).toBe('undecided')

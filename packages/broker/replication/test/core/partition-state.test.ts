@@ -35,7 +35,7 @@ describe('the role of a replica', () => {
     expect(leading(5).classify(metadata(one, 5, 5))).toBe('unchanged')
   })
 
-  test('a leader starts a new leadership in each new epoch, even if it was already the leader', () => {
+  test('a replica goes through the become-leader transition in each new epoch, even if it was already the leader', () => {
     expect(leading(5).classify(metadata(one, 6))).toBe('become leader')
     expect(leading(5).classify(metadata(NO_BROKER, 6))).toBe('become follower')
   })
@@ -47,7 +47,7 @@ describe('the role of a replica', () => {
     expect(state.leader).toBe(two)
   })
 
-  test('stays offline until the next epoch', () => {
+  test('an offline replica stays offline until the next epoch', () => {
     const state = leading(5)
     state.becomeOffline('the disk failed')
     expect(state.classify(metadata(one, 5, 9))).toBe('unchanged')

@@ -108,7 +108,7 @@ describe('while a batch is being recompressed', () => {
     expect(compressionOf(readBatchHeader(records).attributes)).toBe(CompressionCodec.SNAPPY)
   })
 
-  test('the append fails if the leadership ends, just as it would for any other late batch', async () => {
+  test('the append fails if the broker loses leadership, just as it would for any other late batch', async () => {
     const { cluster, tasks } = await start()
     await setLogConfig(cluster, { 'compression.type': 'gzip' })
     const appends = [cluster.append(1, ['a']), cluster.append(1, ['b'])]

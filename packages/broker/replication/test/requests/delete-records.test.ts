@@ -120,7 +120,7 @@ describe('DeleteRecords', () => {
     }
   )
 
-  test('does not wait for a dead broker, which adopts the log start offset before it rejoins the ISR', async () => {
+  test('does not wait for a dead broker, and that broker adopts the log start offset before it rejoins the ISR', async () => {
     const cluster = await withTen()
     cluster.stickDisk(3)
     const deletion = deleteRecords(cluster, 4)

@@ -28,7 +28,7 @@ describe('a deferred task', () => {
     expect(runs).toEqual(['run'])
   })
 
-  test('runs once in a microtask after the current callback if it is scheduled with scheduleNow', async () => {
+  test('if it is scheduled with scheduleNow, it runs once, in a microtask that follows the current callback', async () => {
     task.scheduleNow()
     task.scheduleNow()
     expect(runs).toEqual([])

@@ -304,7 +304,7 @@ export class Chaos {
 
 const NOBODY = { alive: false, store: { appliedIndex: 0 } } as SimNode
 
-/** Calls `seen` when the property is set for the first time, now or later. */
+/** Calls `seen` as soon as the property is first set, or immediately if it is already set. */
 function setOnce<Slot extends object, Name extends keyof Slot>(
   slot: Slot,
   name: Name,

@@ -72,7 +72,7 @@ export class SimCluster implements NodeWorld {
   readonly calls: Call[] = []
   readonly heldOperations: (() => void)[] = []
   readonly peersDown: string[] = []
-  /** The directions in which no new link can be opened. Each has the form "1>2". */
+  /** The directions in which new links are blocked. Each entry has the form "1>2". */
   readonly cut = new Set<string>()
   /** Brokers that currently run an earlier version. */
   readonly earlierVersions = new Set<number>()
@@ -89,7 +89,10 @@ export class SimCluster implements NodeWorld {
   readonly logDirs: readonly string[]
   readonly prepareBatch: PrepareBatch
   delivered = 0
-  /** The number of requests that the controller has answered, and whether it is currently responding. */
+  /**
+   * The number of requests that the controller has responded to. The next field indicates whether the controller is
+   * currently silent.
+   */
   answered = 0
   controllerSilent = false
 
@@ -178,7 +181,7 @@ export class SimCluster implements NodeWorld {
     return this.liveLinks().find((link) => link.followerId === follower && link.leaderId === leader)!
   }
 
-  // --- the ports of nodes
+  // --- the ports that the nodes use
 
   settings(name: string): LogConfig {
     return this.#settings.get(name) ?? this.#defaultSettings
@@ -247,7 +250,10 @@ export class SimCluster implements NodeWorld {
     else this.#fullDisks.delete(id)
   }
 
-  /** Makes the given log dirs of a broker return errors. All other log dirs of that broker work normally again. */
+  /**
+   * Makes the given log dirs of a broker return errors. Any other log dirs on that broker that were failing start
+   * working again.
+   */
   failDirs(id: number, ...dirs: string[]): void {
     this.#failingDirs.set(id, dirs)
   }

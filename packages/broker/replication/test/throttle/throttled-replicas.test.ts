@@ -75,7 +75,7 @@ test('throttled partitions on a follower do not block its other partitions', asy
   expect(cluster.log(3, 3).logEndOffset).toBe(100)
 })
 
-test('a partition that rejects writes is copied without the catch-up limit', async () => {
+test('the catch-up limit does not apply to a partition that is rejecting writes', async () => {
   const cluster = await behind({ 'replica.catchup.max.bytes.per.second': 1000 })
   await cluster.kill(2)
   expect(await copied(cluster, 1)).toBe(3000)

@@ -19,7 +19,10 @@ const plaintext: ChannelSecurity = {
   failed: () => {}
 }
 
-/** When the other node rejects this one, OpenSSL reports just an alert. The reason is in the other node's log. */
+/**
+ * When the other node rejects this node, OpenSSL reports only a TLS alert. The reason for the rejection is in the other
+ * node's log.
+ */
 const refusedByNode = /alert/
 
 /** The minimum interval between log lines about the same peer. Reconnects are attempted several times a second. */
@@ -32,7 +35,10 @@ class TlsChannels implements ChannelSecurity {
   readonly #security: PeerSecurity
   readonly #logger: Logger
   #context: SecureContext
-  /** The addresses of nodes without TLS, and the clients for those nodes. Used only if plaintext is allowed. */
+  /**
+   * The addresses of the nodes that do not use TLS, and the clients that connect to those nodes. Both are used only if
+   * plaintext is allowed.
+   */
   readonly #withoutTls = new Set<string>()
   readonly #plaintextClients = new WeakSet<Client>()
   readonly #loggedMs = new Map<number, number>()
@@ -70,7 +76,10 @@ class TlsChannels implements ChannelSecurity {
     if (/certificate/.test(why) && !refusedByNode.test(why)) this.#logRejection(address, why)
   }
 
-  /** Switches between TLS and plaintext. The node may not use TLS yet, or it may no longer accept plaintext. */
+  /**
+   * Switches between TLS and plaintext. The other node might not have enabled TLS yet, or it might have stopped
+   * accepting plaintext.
+   */
   #tryOther(address: string, failed: Client): void {
     if (this.#plaintextClients.has(failed)) this.#withoutTls.delete(address)
     else this.#withoutTls.add(address)
@@ -83,7 +92,7 @@ class TlsChannels implements ChannelSecurity {
     // Any other reason is a raw OpenSSL message.
     const what = why.startsWith('presented')
       ? why
-      : `presented a certificate that this node does not accept (${why}): compare its ssl.keystore.location with ssl.truststore.location of this node`
+      : `presented a certificate that this node does not accept (${why}): compare the peer's ssl.keystore.location with this node's ssl.truststore.location`
     this.#logger.warn(
       { node: address.nodeId, address: addressText(address) },
       `refused to connect to a node: it ${what}`

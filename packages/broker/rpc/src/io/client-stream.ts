@@ -57,7 +57,8 @@ export function openStream<RequestInput, Response>(
     breakDuplex: () => call.cancel()
   })
   let lingering: NodeJS.Timeout | undefined
-  // Until the first read, grpc-js buffers without limit. Afterwards, it pauses whenever its small buffer is full.
+  // Until the first read, grpc-js buffers an unlimited amount of data. After the first read, it pauses whenever its
+  // small buffer is full.
   call.read(0)
   // The server sends its headers when it has accepted the stream.
   call.once('metadata', () => {

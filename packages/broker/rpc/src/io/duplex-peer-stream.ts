@@ -109,7 +109,10 @@ export class DuplexPeerStream<Outgoing, Incoming> implements PeerStream<Outgoing
     this.finish({ kind: 'broken', message })
   }
 
-  /** Ends the stream. Only the first call has an effect, because later calls just report its consequences. */
+  /**
+   * Ends the stream. Only the first call has an effect, because later calls merely report consequences of the first
+   * one.
+   */
   finish(end: StreamEnd): void {
     if (this.#end !== undefined) return
     this.#end = end

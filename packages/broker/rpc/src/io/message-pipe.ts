@@ -39,7 +39,7 @@ export class MessagePipe {
 
   /**
    * Switches to the HTTP/2 stream once both sides have exchanged headers. Does nothing if grpc-js has already started
-   * reading or the stream cannot be found.
+   * reading, or if the stream cannot be found.
    */
   established(): void {
     const stream = http2StreamOf(this.#call)

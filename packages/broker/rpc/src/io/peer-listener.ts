@@ -42,8 +42,8 @@ export interface PeerListener {
 }
 
 /**
- * Accepts connections, and hands a connection over if its first bytes match a peer protocol. Only these bytes are read
- * here. The new owner reads the rest from the socket.
+ * Accepts connections, and hands a connection over if its first bytes match a peer protocol. This function reads only
+ * those first bytes. The connection's new owner reads the rest from the socket.
  *
  * If none of the host's addresses can be bound, the promise rejects with the error for the first address.
  */

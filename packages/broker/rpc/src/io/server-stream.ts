@@ -38,7 +38,8 @@ export function acceptStream<Request, ResponseInput>({
   })
   call.sendMetadata(new Metadata())
   pipe.established()
-  // When a connection is lost, Node ends the readable side before it reports the loss, so check again afterwards.
+  // When a connection is lost, Node ends the readable side before it reports the loss. We therefore wait, and then
+  // check again whether the stream has already ended.
   const endGracefully = (): void => {
     if (stream.ended) return
     stream.finish({ kind: 'closed', message: `${peer} ended the stream` })

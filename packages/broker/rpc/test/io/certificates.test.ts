@@ -1,5 +1,5 @@
-// Tests mutual TLS between nodes. Clients that are not nodes must be rejected, even if the same CA signed their
-// certificates.
+// Tests mutual TLS between nodes. Clients that are not nodes must be rejected, even if their certificates were signed
+// by the same CA as the nodes' certificates.
 import { copyFileSync } from 'node:fs'
 import { readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -172,7 +172,7 @@ describe('nodes with certificates', () => {
     expect(String(await ping(connectTo({ from: 2, to: 1, port })))).toMatch(/failed/)
   })
 
-  test('refuse to connect to an impostor at the address of a node', async () => {
+  test('do not connect to an impostor that is listening on the address of a node', async () => {
     const { logger, lines } = recording()
     const taken = await startNode({ nodeId: 1, security: await securedBy(alice, { nodes: undefined }) })
     const security = await securedBy(node)

@@ -83,7 +83,7 @@ describe('the loss of a peer', () => {
     expect(await ends[0]).toMatchObject({ kind: 'broken' })
   })
 
-  test('makes the stream time out if the peer accepted the connection but never responds', async () => {
+  test('the stream times out if the peer accepts the connection but never responds', async () => {
     const { port } = await startMute()
     const connection = connectTo({ from: 2, to: 1, port, limits: { connectTimeoutMs: 50 } })
     const end = await collect(connection.session()).ended
@@ -106,7 +106,7 @@ describe('the loss of a peer', () => {
     })
   })
 
-  test('closes the streams cleanly if the peer shuts down gracefully', async () => {
+  test('the streams are closed cleanly if the peer shuts down gracefully', async () => {
     const { handlers, ends } = greeter()
     const { port, server } = await startNode({ nodeId: 1, handlers })
     const follow = collect(connectTo({ from: 2, to: 1, port }).follow())
@@ -116,7 +116,7 @@ describe('the loss of a peer', () => {
     expect(await ends[0]).toMatchObject({ kind: 'closed' })
   })
 
-  test('breaks the stream and reports the reason if the peer sent an invalid message', async () => {
+  test('if a peer sends an invalid message, the stream fails and the reason is reported', async () => {
     const { handlers, ends } = greeter()
     const { port } = await startNode({ nodeId: 1, handlers })
     const client = new Client(`127.0.0.1:${port}`, credentials.createInsecure())

@@ -139,7 +139,7 @@ describe('a stream between two nodes', () => {
     expect(await collect(leader).ended).toMatchObject({ kind: 'closed' })
   })
 
-  test('breaks if a message exceeds the limit, but nothing else is affected', async () => {
+  test('breaks if a message exceeds the limit, without affecting anything else', async () => {
     const { follower, leader } = await followStream({ messageBytesMax: 1000 })
     const [atLeader, atFollower] = [collect(leader), collect(follower)]
     expect(leader.send(push(1, Buffer.alloc(1001)))).toBe(false)

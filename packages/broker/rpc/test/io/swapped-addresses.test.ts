@@ -69,7 +69,7 @@ describe('a host name that temporarily resolves to the wrong node', () => {
     expect(reached).toEqual([2, 1])
   })
 
-  test('does not break the open streams of a connection when another stream on it is rejected', async () => {
+  test('when one stream on a connection is rejected, the other open streams on that connection keep working', async () => {
     const accepted = deferred<() => void>()
     const session: PeerHandlers['session'] = (stream) => {
       collect(stream)

@@ -1,4 +1,5 @@
-// The first bytes of a connection show whether it comes from a peer. If it does not, it is closed and reported.
+// The first bytes of a connection show whether the client is a peer. If the client is not a peer, the connection is
+// closed and reported.
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { afterEach, describe, expect, test } from '@jest/globals'
@@ -41,7 +42,7 @@ async function dial(port: number): Promise<Socket> {
 describe('a connection to the peer port', () => {
   afterEach(cleanUp)
 
-  test('is closed if it sends a Kafka request, and its address and bytes are reported', async () => {
+  test('is closed if it sends a Kafka request, and the client address and the received bytes are reported', async () => {
     const { port, unexpected } = await startServer()
     const socket = await dial(port)
     const client = `127.0.0.1:${socket.localPort}`
@@ -68,7 +69,8 @@ describe('a connection to the peer port', () => {
     socket.write(bytes.subarray(0, size))
     await new Promise((resolve) => setImmediate(resolve))
     socket.write(bytes.subarray(size))
-    // The server may send its own SETTINGS frame immediately, but it cannot acknowledge our frame until it has read it.
+    // The server may send its own SETTINGS frame immediately, but it has to read our frame before it can send the
+    // acknowledgement.
     const responses = new Set<string>()
     let rest: Buffer = Buffer.alloc(0)
     for await (const chunk of socket) {

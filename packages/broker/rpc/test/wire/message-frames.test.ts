@@ -14,7 +14,7 @@ function prefixed(message: Buffer): Buffer {
 }
 
 describe('frameMessage', () => {
-  test('returns the prefix and the encoded message in memory that later messages do not overwrite', () => {
+  test('returns the prefix and the encoded message, and later messages do not overwrite the returned buffers', () => {
     const sizes = fc.array(fc.oneof(fc.nat(9000), fc.constantFrom(4095, 4096, 1_100_000)), { maxLength: 4 })
     fc.assert(
       fc.property(sizes, sizes, (first, second) => {

@@ -52,7 +52,9 @@ function checkBatch(batch: AcknowledgementBatch, lastBefore: number): Refusal | 
     return { errorCode: ErrorCode.INVALID_RECORD_STATE, errorMessage: `Offset ${firstOffset} is acknowledged twice` }
   }
   if (types.length === 1 || types.length === sizeOf(batch)) return undefined
-  return invalid(`Offsets ${offsets} need either one acknowledge type or one per offset, but have ${types.length}`)
+  return invalid(
+    `The acknowledgement for offsets ${offsets} must have either a single acknowledge type or one type per offset, but it has ${types.length} types`
+  )
 }
 
 function* byType({

@@ -7,7 +7,10 @@ import type { Now } from './now.ts'
 import type { ShareState } from './share-state.ts'
 
 export interface Delivered {
-  /** Runs of complete, consecutive batches that contain acquired records. The client skips any unacquired records. */
+  /**
+   * Each buffer holds a sequence of complete, consecutive batches that contain acquired records. The client skips any
+   * unacquired records.
+   */
   readonly batches: Buffer[]
   readonly acquired: AcquiredRange[]
   bytes: number

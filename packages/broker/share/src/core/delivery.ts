@@ -19,7 +19,8 @@ export class Delivery {
   #limits: DeliveryLimits
   #records = 0
   /**
-   * Set if the acquired records have failed so often that only a few are delivered at once. Holds their delivery count.
+   * The delivery count of the acquired records. This is set only if the records have failed so often that only a few of
+   * them are delivered at a time.
    */
   #suspectCount: number | undefined
 
@@ -55,7 +56,7 @@ export class Delivery {
     return this.#limits.isExact ? this.recordsLeft : Infinity
   }
 
-  /** Adds a range to the delivery's record count and to the partition's acquired ranges. */
+  /** Adds a range to the partition's acquired ranges, and includes its records in the delivery's record count. */
   take({ firstOffset, lastOffset, deliveryCount }: AcquiredRange, acquired: AcquiredRange[]): void {
     this.#records += lastOffset - firstOffset + 1
     const before = acquired.at(-1)

@@ -48,7 +48,7 @@ export class ReadPosition {
     }
   }
 
-  /** Returns the saved delivery count of an unread record, or undefined if it will not be delivered again. */
+  /** Returns the saved delivery count of an unread record, or undefined if the record will not be delivered again. */
   deliveryCountAt(offset: number): number | undefined {
     const batch = this.#saved.find(({ firstOffset, lastOffset }) => firstOffset <= offset && offset <= lastOffset)
     if (batch === undefined) return 0

@@ -1,6 +1,9 @@
 import type { RecordRange } from './record-range.ts'
 
-/** How long before its earliest possible deletion a record is abandoned. Capped at half the retention time. */
+/**
+ * A record is abandoned this long before the earliest time at which it could be deleted. The margin is capped at half
+ * the retention time.
+ */
 const MARGIN_MS = 3_600_000
 
 /**
@@ -18,12 +21,15 @@ export class RetentionWatch {
     this.#retentionMs = retentionMs
   }
 
-  /** Returns whether a record must be abandoned now. If it must be abandoned later, schedules a check for that time. */
+  /**
+   * Returns whether a record must be abandoned now. If the record will have to be abandoned later, this method
+   * schedules a check for that time.
+   */
   isLost({ writtenWallMs }: RecordRange, dueWallMs: number, nowWallMs: number): boolean {
     const deletedWallMs = writtenWallMs! + this.#retentionMs
     if (dueWallMs <= deletedWallMs) return false
     const marginMs = Math.min(MARGIN_MS, this.#retentionMs / 2)
-    // Each check scans all scheduled records, so abandon a record early if it would soon trigger another check.
+    // Each check scans all scheduled records. If a record would trigger another check soon, give up on that record now.
     if (deletedWallMs - 1.5 * marginMs <= nowWallMs) return true
     this.nextWallMs = Math.min(this.nextWallMs, deletedWallMs - marginMs)
     return false

@@ -31,7 +31,10 @@ export interface Save {
   readonly state: Omit<StateChange, 'stateEpoch' | 'leaderEpoch'>
 }
 
-/** The maximum number of due ranges per step. Otherwise 100,000 ranges that are due at once would stall the broker. */
+/**
+ * The maximum number of due ranges that are processed in one step. Without this limit, the broker would stall if
+ * 100,000 ranges became due at the same time.
+ */
 const DUE_RANGES_MAX = 2000
 
 /** The placeholder owner of locks that a previous leader may have granted. Lock owners are not persisted. */
@@ -41,11 +44,11 @@ const UNKNOWN_HOLDER: Holder = { memberId: '', clientId: 'a worker of the previo
  * The state of one partition's records in one share group (KIP-932).
  *
  * A change is saved only if it ends a lock. Such changes are never undone. The next step (a retry, the next record with
- * the same key, or the dead letter) waits until the change is saved. As a result, a new leader is unaware of at most
- * one delivery of each record.
+ * the same key, or the dead letter) waits until the change is saved. As a result, a new leader is missing at most one
+ * delivery from the history of each record.
  *
- * If the group orders by key, the start of a delivery is saved too. A new leader then keeps the record locked for one
- * more lock duration. Otherwise the key's next record could be delivered while a worker is still processing the
+ * If the group orders records by key, the start of a delivery is saved too. A new leader then keeps the record locked
+ * for one more lock duration. Otherwise the key's next record could be delivered while a worker is still processing the
  * previous one. The worker takes over the lock by acknowledging or renewing the record.
  */
 export class ShareState {
@@ -112,8 +115,8 @@ export class ShareState {
   }
 
   /**
-   * A deleted record gets an empty dead letter if it was scheduled. Other deleted records are only counted, because
-   * there may be millions of them.
+   * If a record was scheduled when it was deleted, it gets an empty dead letter. Other deleted records are only
+   * counted, because there may be millions of them.
    */
   #dropBelow(logStartOffset: number): number {
     const { window, position } = this
@@ -178,7 +181,10 @@ export class ShareState {
     return isUnread && now.monotonicMs < endMs && ordersByKey(this.rules)
   }
 
-  /** Locks a newly read record if a member may still hold a lock from a previous leader. Returns whether it did. */
+  /**
+   * Locks a newly read record if a member may still hold a lock that a previous leader granted. Returns true if the
+   * record was locked.
+   */
   inheritLock(range: RecordRange, now: Now): boolean {
     const { endMs } = this.#inherited
     const isNext = range.key !== undefined && this.window.keys.oldest(range.key) === range
@@ -314,7 +320,7 @@ export class ShareState {
 
   // --- dead letters (KIP-1191)
 
-  /** Returns the oldest records that are waiting for the dead-letter topic. */
+  /** Returns the oldest records that are waiting to be written to the dead-letter topic. */
   deadRanges(recordsMax: number): DeadRange[] {
     const dead: DeadRange[] = []
     let left = recordsMax

@@ -95,7 +95,10 @@ export class DeadLetterWriter {
     return outcome(ranges, refusal && obstacleOf(`${target.value.name} is not accepting writes`, refusal))
   }
 
-  /** Packs as many dead letters as possible into a batch. An oversized dead letter omits the original record. */
+  /**
+   * Packs as many dead letters as possible into a batch. If a dead letter would be too large, it is written without the
+   * original record.
+   */
   #pack(dead: readonly DeadRange[], copies: Copies, target: TopicImage): { batch: Buffer; ranges: OffsetRange[] } {
     const { ports, key, topic } = this.#options
     const bytesMax = ports.deadLetterTopics.configOf(target.name)['max.message.bytes']

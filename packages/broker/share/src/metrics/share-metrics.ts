@@ -29,7 +29,7 @@ export const shareMetrics = defineMetrics({
   inFlightRecords: {
     name: 'kafka_server_sharepartitionmetrics_inflightmessagecount',
     type: 'gauge',
-    help: 'In-flight records: read by the leader for a share group, but not yet completed.',
+    help: 'In-flight records, which the leader has read for a share group but which have not been completed yet.',
     labels
   },
   inFlightBatches: {
@@ -63,7 +63,7 @@ export const shareMetrics = defineMetrics({
   stalled: {
     name: 'gregor_share_stalled_partitions',
     type: 'gauge',
-    help: 'Partitions in which delivery of new records to a share group is blocked, by cause: locks, waiting-records, memory or coordinator.',
+    help: 'Partitions where new records cannot be delivered to a share group, by cause: locks, waiting-records, memory or coordinator.',
     labels: [...labels, 'reason']
   },
   lastTries: {

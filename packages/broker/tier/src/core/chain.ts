@@ -2,7 +2,7 @@ import { LeaderEpoch } from '@gregor/base'
 import type { LogPrefix, PartitionLog } from '@gregor/log'
 import type { TierObject } from './object-keys.ts'
 
-/** The part of an object that belongs to a log. */
+/** The portion of an object's records that belongs to a given log. */
 export interface Link {
   readonly object: TierObject
   readonly fromOffset: number
@@ -12,9 +12,10 @@ export interface Link {
 export type History = Pick<PartitionLog, 'endOffsetForEpoch' | 'nextEpoch' | 'logStartOffset'>
 
 /**
- * Returns the offset up to which an object matches the log, or undefined if this cannot be determined without the
- * epochs in the object's footer. After an unclean election, the object may contain a divergent history. Two logs match
- * up to the point where their last common epoch ends in either log (KIP-101).
+ * Returns the offset up to which an object matches the log. Returns undefined if the epochs in the object's footer are
+ * needed to determine that offset. After an unclean election, the object may contain a divergent history. Two logs
+ * match until the end of the last epoch that they have in common. If that epoch ends at a different offset in each log,
+ * the lower offset applies (KIP-101).
  */
 export function agreesUpTo(object: TierObject, log: History, epochs?: LogPrefix['epochs']): number | undefined {
   const endOfEpoch = (epoch: number): number | undefined => {

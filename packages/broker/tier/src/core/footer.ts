@@ -13,7 +13,10 @@ export interface IndexEntry {
 export interface Footer extends Omit<LogPrefix, 'endOffset'> {
   /** Sorted by offset. The first batch always has an entry. */
   readonly index: readonly IndexEntry[]
-  /** All aborted transactions that overlap this object, even if they end later, so a read needs only this object. */
+  /**
+   * All aborted transactions that overlap this object, including those that end after it. As a result, a read does not
+   * need any other object.
+   */
   readonly aborted: readonly AbortedTransaction[]
 }
 

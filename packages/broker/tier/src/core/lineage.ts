@@ -19,7 +19,7 @@ export function lineageOf({ stamp, lastEpoch }: TierObject, history: TopicHistor
   return endIndex === null || stamp.index < endIndex ? 'own' : 'discarded'
 }
 
-/** Pairs an object with the offset up to which it matches the log. */
+/** An object, together with the offset where it stops matching the log. */
 export interface Shared extends Omit<Link, 'fromOffset'> {
   readonly lineage: Lineage
 }

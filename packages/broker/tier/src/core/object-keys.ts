@@ -35,8 +35,8 @@ export const partitionPrefix = ({ topicId, partition }: PartitionLocation): stri
 /** The prefix for small objects with topic metadata. */
 export const topicNotesPrefix = (topicId: string): string => `topics/${topicId}/`
 /**
- * The key of the object that stores the log start offset as a decimal number. Unless the bucket is full, this object is
- * written before any objects below the start offset are deleted.
+ * The key of the object that stores the log start offset, written as a decimal number. This object is written before
+ * any objects below the start offset are deleted, unless the bucket is full.
  */
 export const startKey = ({ topicId, partition }: PartitionLocation): string =>
   `${topicNotesPrefix(topicId)}start-${partition}`

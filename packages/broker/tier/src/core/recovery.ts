@@ -11,8 +11,9 @@ const lastOf = (objects: readonly TierObject[]): TierObject =>
 
 /**
  * Returns the last object that the most recent leader uploaded. After an unclean election, an earlier leader may have
- * uploaded higher offsets. Those offsets are ignored. An object of unknown origin may belong to a discarded history. It
- * is accepted after one of this cluster's objects only if it continues exactly where that object ends.
+ * uploaded higher offsets. Those offsets are ignored. An object of unknown origin may belong to a discarded history.
+ * Such an object is accepted as the successor of one of this cluster's objects only if it starts exactly where its
+ * predecessor ends.
  */
 export function newestOf(own: readonly TierObject[], unknown: readonly TierObject[]): TierObject {
   if (own.length === 0) return lastOf(unknown)

@@ -40,8 +40,8 @@ export class SegmentSurvey {
   readonly #fromOffset: number
   #position = 0
   /**
-   * The batch that is being scanned. `combinedBytes` is the number of bytes whose contribution to the upload checksum
-   * is derived from the batch's own CRC.
+   * The batch that is being scanned. Part of the upload checksum is derived from the batch's own CRC, and
+   * `combinedBytes` is the number of bytes that are covered in this way.
    */
   #batch = { offset: 0, leftBytes: 0, crc: 0, wantedCrc: 0, combinedBytes: 0 }
   #nextOffset: number

@@ -9,8 +9,8 @@ export interface TransactionsAtEnd {
 }
 
 /**
- * An object is uploaded only after all of its transactions have ended. So a transaction must have been committed if it
- * extends past the end of the object and is not listed as aborted.
+ * An object is uploaded only after all of its transactions have ended. So if a transaction extends past the end of the
+ * object and is not listed as aborted, it must have been committed.
  */
 export function transactionsAtEnd(
   producers: NonNullable<ReturnType<typeof decodeProducerSnapshot>>,
@@ -27,7 +27,10 @@ export function transactionsAtEnd(
   }
 }
 
-/** Returns notes for the restore report, based on the data in the bucket for each of the topic's partitions. */
+/**
+ * Returns notes for the restore report. The notes are based on what the bucket contains for each of the topic's
+ * partitions.
+ */
 export function transactionRemarks(
   surveys: readonly { readonly endOffset: number; readonly transactions: TransactionsAtEnd }[]
 ): string[] {

@@ -15,7 +15,7 @@ export interface CredentialSources {
   readonly send: (request: Omit<HttpRequest, 'signal'>) => Promise<HttpResponse>
 }
 
-/** Reads a field returned by a credential source, by its AWS name. */
+/** Looks up a field by its AWS name in the data that a credential source returned. */
 type Fields = (name: 'AccessKeyId' | 'SecretAccessKey' | 'Token' | 'Expiration') => unknown
 
 const sourcesByName: Readonly<Record<string, (sources: CredentialSources) => Fields | Promise<Fields>>> = {

@@ -45,7 +45,10 @@ export class HttpClient {
     this.#timeoutMs = timeoutMs
   }
 
-  /** Rejects with a BucketError, the abort reason or the body's error. The body is not read again after a rejection. */
+  /**
+   * Rejects with a BucketError, the abort reason, or the error from reading the request body. The request body is not
+   * read again after a rejection.
+   */
   async send(request: HttpRequest): Promise<HttpResponse> {
     const { method, url, body, signal } = request
     signal.throwIfAborted()

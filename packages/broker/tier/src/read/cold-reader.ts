@@ -20,11 +20,17 @@ export interface ColdReaderOptions {
   readonly onProblem: (error: Error | undefined) => void
 }
 
-/** The number of bytes that must be cached before a fetch can proceed. A larger fetch gets only the cached bytes. */
+/**
+ * The number of bytes that must be cached before a fetch can proceed. A fetch that asks for more than this gets only
+ * the bytes that are already cached.
+ */
 const READY_BYTES = 1024 * 1024
 /** The prefetch limits for a sequential reader: the number of bytes and the number of objects. */
 const AHEAD = { bytes: 4 * CHUNK_BYTES, objects: 5 }
-/** After a failure, nothing is fetched from the bucket for this long, no matter how many consumers are waiting. */
+/**
+ * How long to pause all fetches from the bucket after a failure. The pause applies no matter how many consumers are
+ * waiting.
+ */
 const FAILURE_PAUSE_MS = 1000
 /** The minimum interval between bucket listings triggered by missing records. */
 const RELIST_MS = 10_000
@@ -42,8 +48,8 @@ export class ColdReader implements ColdRecords {
   /** The offsets at which recent reads ended. */
   readonly #nextOffsets = new Set<number>()
   /**
-   * The loads in progress, by offset. They are tracked because fetches poll many times a second, while a request to an
-   * unresponsive bucket takes minutes to fail.
+   * The loads that are in progress, keyed by offset. Loads are tracked because fetches poll many times per second,
+   * whereas a request to an unresponsive bucket takes minutes to fail.
    */
   readonly #loading = new Map<number, Promise<void>>()
   /** The time at which each offset was loaded. An entry is removed when its offset is read. */
@@ -157,7 +163,10 @@ export class ColdReader implements ColdRecords {
     this.#pause = undefined
   }
 
-  /** Refetches data if it is damaged. The object may have been repaired, or only the cached copy may be damaged. */
+  /**
+   * If the data is damaged, fetches it again. The object may have been repaired in the meantime, or the damage may be
+   * limited to the cached copy.
+   */
   async #readIntact(from: number, options: Parameters<ColdRecords['read']>[1]): Promise<LogRead> {
     const { catalog, services } = this.#options
     try {
@@ -247,5 +256,5 @@ function forgetOldest(offsets: Set<number> | Map<number, unknown>): void {
 export function missingRecords(log: PartitionLog, { chain }: Catalog, offset: number): string {
   const nextLink = chain.find(({ fromOffset }) => fromOffset > offset)
   const next = Math.min(nextLink?.fromOffset ?? Infinity, log.localStartOffset)
-  return `the bucket is missing offsets ${offset} to ${next - 1}. Check its name, its prefix and its lifecycle rules. If the records are lost, use \`gregor topics trim\` to make the log start at ${next}`
+  return `the bucket is missing offsets ${offset} to ${next - 1}. Check the bucket's name, prefix and lifecycle rules. If the records are lost, use \`gregor topics trim\` to make the log start at ${next}`
 }

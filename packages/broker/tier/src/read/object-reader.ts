@@ -83,8 +83,8 @@ export async function readObject(open: OpenObject, wanted: ObjectRead): Promise<
 
 /**
  * Whether compaction left a gap before `position`. The checksum does not cover a batch's offset and length, so
- * corruption can look like a gap. A gap is real if every batch from the index entry to the batch after the gap is
- * intact and in order.
+ * corruption can look like a gap. To tell the two apart, this checks the batches from the index entry through the first
+ * batch after the gap. The gap is real if all of those batches are intact and in order.
  */
 async function isGap({ object, footer, read }: OpenObject, offset: number, position: number): Promise<boolean> {
   const entry = entryBefore(footer, offset)

@@ -10,7 +10,9 @@ export interface Credentials {
 const RENEW_BEFORE_MS = 5 * 60_000
 const RENEW_PAUSE_MS = 10_000
 
-/** Renews credentials early, so that a slow or failed renewal affects no requests until the old ones expire. */
+/**
+ * Renews credentials early. If a renewal is slow or fails, requests are not affected until the old credentials expire.
+ */
 export class RenewedCredentials {
   readonly #fetch: () => Promise<Credentials>
   readonly #wallMs: () => number
@@ -32,8 +34,8 @@ export class RenewedCredentials {
   }
 
   /**
-   * Renews the credentials in the background, unless they were renewed recently. Also called when the object store
-   * rejects the credentials.
+   * Renews the credentials in the background, unless they were renewed recently. This method is also called when the
+   * object store rejects the credentials.
    */
   renewSoon(): void {
     if (this.#wallMs() - this.#fetchedMs >= RENEW_PAUSE_MS) this.#renew().catch(() => {})

@@ -5,12 +5,12 @@ import { topicNotesPrefix } from '../core/object-keys.ts'
 import { readJson, writeJson } from './notes.ts'
 
 /**
- * Describes an object named `topics/ID/history-NUMBER-TERM`. The object stores the topic's history up to that term, so
- * that the topic can be restored without the cluster metadata.
+ * Describes an object named `topics/ID/history-NUMBER-TERM`. The object stores the topic's history up to the term in
+ * its name, so that the topic can be restored without the cluster metadata.
  */
 interface HistoryNote {
   readonly key: string
-  /** This number is higher than that of every history object that existed when this one was written. */
+  /** This number is higher than the number of any history object that existed when this object was written. */
   readonly number: number
   readonly term: string
 }
@@ -45,7 +45,8 @@ export async function latestHistory(bucket: Bucket, topicId: TopicId): Promise<T
   let latest: { readonly term: string; readonly history: TopicHistory } | undefined
   for (const { key, term } of await listNotes(bucket, topicId)) {
     const history = await readJson<TopicHistory>(bucket, key, isHistory)
-    // A broker with stale metadata may have written an old term's history after a newer term's history was written.
+    // A broker with stale metadata may have written the history of an old term late, when the history of a newer term
+    // already existed.
     if (history !== undefined && (latest === undefined || latest.term in history.terms)) latest = { term, history }
   }
   return latest?.history

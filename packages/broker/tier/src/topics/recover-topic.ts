@@ -16,8 +16,8 @@ import type { RecoveredPartition, RecoveredTopic, RecoveryOptions } from './reco
 import { type PartitionSurvey, surveyTopic } from './survey-topic.ts'
 
 /**
- * Any leaders that were elected after the last upload had higher epochs. The restored topic must skip those epochs,
- * because clients remember them. Skipping them also prevents late uploads from being mistaken for new records.
+ * If any leaders were elected after the last upload, they had higher epochs. The restored topic must skip those epochs,
+ * because clients remember them. Skipping those epochs also prevents late uploads from being mistaken for new records.
  */
 const EPOCH_MARGIN = 1000
 

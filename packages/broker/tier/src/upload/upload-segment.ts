@@ -26,8 +26,8 @@ const CHUNK_BYTES = 4 * 1024 * 1024
 /** How many bytes are verified per event-loop iteration. */
 const SURVEY_BYTES = 1024 * 1024
 /**
- * An upload is aborted if it does not consume a chunk for this long. Otherwise a stalled upload could let the disks
- * fill up unnoticed (aiven#820).
+ * An upload is aborted if it goes this long without consuming a chunk. Otherwise, a stalled upload could cause the
+ * disks to fill up without anyone noticing (aiven#820).
  */
 const STALL_MS = 120_000
 

@@ -60,7 +60,7 @@ describe('put', () => {
     }
   )
 
-  test('lists the required KMS permissions when the store cannot use its key', async () => {
+  test('lists the required KMS permissions if the object store cannot use its KMS key', async () => {
     const bucket = bucketAt(await mockServer(refusal(403, 'KMS.AccessDeniedException')))
     await expect(bucket.put('k', digits)).rejects.toThrow('Grant kms:GenerateDataKey and kms:Decrypt')
   })

@@ -58,7 +58,9 @@ export const settingsWith = (settings: Partial<S3Settings>): S3Settings => ({
   ...settings
 })
 
-/** Opens a bucket client that tries each request three times without backoff and ignores the environment variables. */
+/**
+ * Opens a bucket client that ignores environment variables. The client tries each request three times, without backoff.
+ */
 export function bucketAt(
   { url }: Pick<MockServer, 'url'>,
   settings: Partial<S3Settings> = {},

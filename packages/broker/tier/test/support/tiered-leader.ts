@@ -48,7 +48,7 @@ export class TieredLeader {
   readonly manager: RemoteLogManager
   /** A hook that can fail or delay a call before the call takes effect. */
   before: (call: BucketCall) => unknown = () => {}
-  /** The error code that followers return when they are sent a new log start offset. */
+  /** The error code that followers return when they receive a new log start offset. */
   startCode: number = ErrorCode.NONE
 
   private constructor(

@@ -23,8 +23,8 @@ export const addAcls = operation({
   }),
   async run(session, given) {
     const acls = given.acls.map(aclOf)
-    // CreateAcls is not atomic, so validate first. If an Allow rule were created but its Deny rule failed, it would
-    // grant too much access.
+    // CreateAcls is not atomic, so validate the ACLs first. If an Allow rule were created but the accompanying Deny
+    // rule were rejected, the Allow rule would grant too much access.
     const problem = acls.map(({ host }) => hostProblem(host)).find((each) => each !== undefined)
     if (problem !== undefined) checked(ErrorCode.INVALID_REQUEST, 'the ACLs were not added', problem)
     const before = new Set((await ifAllowed(readAcls(session, anyAcl)))?.map(aclText))

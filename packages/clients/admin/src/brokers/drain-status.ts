@@ -81,7 +81,10 @@ function obstacleOf(partition: LeftPartition, id: number, live: ReadonlySet<numb
   return stuck(`${name} is moving to broker ${down.join(', ')}, which is down: start that broker`)
 }
 
-/** `source` is the broker being drained. If it is down, `source` is undefined and the leaders report the sizes. */
+/**
+ * `source` is the broker that is being drained. If that broker is down, `source` is undefined, and the sizes come from
+ * the partition leaders instead.
+ */
 async function bytesLeft(cluster: Cluster, left: readonly LeftPartition[], source?: number): Promise<number> {
   const sourceOf = ({ leader }: LeftPartition): number => source ?? leader
   const brokersOf = (at: LeftPartition) => [sourceOf(at), ...(at.move?.adding ?? [])].filter((broker) => broker >= 0)
@@ -96,7 +99,10 @@ async function bytesLeft(cluster: Cluster, left: readonly LeftPartition[], sourc
   }, 0)
 }
 
-/** Returns the replicas that the controller cannot place. The list is empty if its admin server is unreachable. */
+/**
+ * Returns the replicas that the controller cannot place. The list is empty if the controller's admin server is
+ * unreachable.
+ */
 export async function reasonsOfController(session: Session, id: number): Promise<readonly StuckReplica[]> {
   const stuck = (await unlessFailed(balanceReport(session)))?.stuck ?? []
   return stuck

@@ -51,7 +51,7 @@ export const describeDrain = operation({
 
 export const undrainBroker = operation({
   name: 'brokers undrain',
-  summary: 'Stops the drain of a broker, which then accepts new replicas again.',
+  summary: 'Stops draining a broker. The broker then accepts new replicas again.',
   route: 'DELETE /brokers/{id}/drain',
   permission: { cluster: 'AlterConfigs' },
   input: brokerInput,

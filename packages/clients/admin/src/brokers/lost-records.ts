@@ -100,9 +100,12 @@ export async function giveUpRecords(cluster: Cluster, id: number, lost: readonly
   }
 }
 
-/** Replaces stopped brokers with running ones where possible, varying the choice so that leaders are spread out. */
+/**
+ * Replaces stopped brokers with running ones where possible. The choice of replacement varies, so that the leaders are
+ * spread across brokers.
+ */
 function newReplicas(replicas: readonly number[], running: readonly number[], partition: number): number[] {
-  if (running.length === 0) throw new KafkaError('no other broker is running that could lead the partitions')
+  if (running.length === 0) throw new KafkaError('there is no other running broker that could lead the partitions')
   const start = partition % running.length
   const free = [...running.slice(start), ...running.slice(0, start)]
   return replicas.map((broker) => free.shift() ?? broker)

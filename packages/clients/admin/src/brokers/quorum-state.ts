@@ -5,7 +5,9 @@ import * as s from '../schema.ts'
 const quorumMember = s.object({
   id: s.integer(),
   directoryId: s.nullable(s.string()),
-  host: s.nullable(s.string('The host at which other nodes reach this node. Null if the leader does not report it.')),
+  host: s.nullable(
+    s.string('The host that other nodes use to reach this node. Null if the leader does not report it.')
+  ),
   adminPort: s.nullable(s.integer('Reported only for an active controller that is not also a broker.')),
   role: s.oneOf(['leader', 'follower', 'observer']),
   logEndOffset: s.integer(),

@@ -16,7 +16,10 @@ export const sharePartitionFields = {
 
 export type SharePartitionLag = s.ObjectOf<typeof sharePartitionFields>
 
-/** Returns the given offsets with each partition's end offset and the age of its oldest unfinished record. */
+/**
+ * Takes the given offsets and adds two values for each partition: the end offset and the age of the oldest unfinished
+ * record.
+ */
 export async function describeShareOffsets(
   session: Session,
   offsets: readonly ShareOffset[]

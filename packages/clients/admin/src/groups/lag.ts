@@ -42,7 +42,8 @@ type LogEnds = ReadonlyMap<string, LogEnd>
 export async function logEnds(cluster: Cluster, partitions: readonly TopicPartition[]): Promise<LogEnds> {
   const ends = new Map<string, LogEnd>()
   await atLeaders(cluster, distinct(partitions), async (_, led) => {
-    // The order matters: a record that arrives between the two requests must not look like an open transaction.
+    // The order of these two requests matters. If a record arrives between them, it must not be mistaken for an open
+    // transaction.
     const latest = await listOffsets(cluster, led, logPlace.latest)
     const stable = await listOffsets(cluster, led, logPlace.latest, { readCommitted: true })
     for (const [name, response] of latest) {
@@ -79,7 +80,10 @@ function lagAt({ topic, partition, offset }: CommittedOffset, ends: LogEnds): Pa
   return { topic, partition, committedOffset: offset, endOffset, stableOffset, lag, lagSeconds: lag === 0 ? 0 : null }
 }
 
-/** The coordinator computes the lag of a share group (KIP-1226). Omits partitions that have no start offset. */
+/**
+ * For a share group, the lag is computed by the coordinator (KIP-1226). This function omits partitions that have no
+ * start offset.
+ */
 export const shareLags = (offsets: readonly ShareOffset[]): PartitionLag[] =>
   offsets.flatMap(({ topic, partition, startOffset: committedOffset, lag }) => {
     if (committedOffset === null) return []
@@ -124,7 +128,7 @@ const GROUPS_PER_REQUEST = 50
 
 /**
  * Returns all groups, along with the lag of each group for which `mayDescribe` is true. `unlisted` explains why the
- * list of groups may be incomplete. `missing` covers both the groups and their offsets.
+ * list of groups may be incomplete. `missing` explains why either groups or their offsets may be missing.
  */
 export async function groupLags(
   session: Session,

@@ -27,7 +27,7 @@ export const offsetTarget = s.union(
     s.object({ kind: s.oneOf(['time']), timestampMs: s.integer('The first record at or after this time.') }),
     s.object({
       kind: s.oneOf(['shift']),
-      by: s.integer('The number of offsets to move forward, or back if negative.')
+      by: s.integer('The number of offsets to move forward. A negative number moves backward.')
     }),
     s.object({ kind: s.oneOf(['group']), group: s.string('The group whose offsets are copied.') })
   ],

@@ -1,7 +1,7 @@
 import { type Connection, type FetchedRecords, type FetchPosition, fetchRecords } from '@gregor/client'
 import { ErrorCode, type KafkaRecord, recordsOf } from '@gregor/protocol'
 
-/** Transaction markers may precede the first record, and each may need a separate read. */
+/** The first record may be preceded by transaction markers, and each marker may require a separate read. */
 const READS_MAX = 3
 const DECOMPRESSED_BYTES_MAX = 2 << 20
 
@@ -22,7 +22,10 @@ export async function recordsAt(
   return undefined
 }
 
-/** Returns undefined if the batch is too large to decompress. The limit exists because this may run in a broker. */
+/**
+ * Returns undefined if the batch is too large to decompress. The decompressed size is limited because this code may run
+ * inside a broker.
+ */
 export function firstRecord({ bytes, batches, fromOffset }: FetchedRecords): KafkaRecord | undefined {
   try {
     for (const { position: at } of batches)

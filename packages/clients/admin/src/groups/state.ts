@@ -43,7 +43,7 @@ export const unknownGroup = (id: string): KafkaError =>
     code: ErrorCode.GROUP_ID_NOT_FOUND
   })
 
-/** Returns a group of any type, or undefined if it does not exist. */
+/** Returns the group with this id, regardless of its type. Returns undefined if the group does not exist. */
 export async function findAnyGroup(coordinator: Connection, id: string): Promise<GroupState | undefined> {
   return (await findGroup(coordinator, id)) ?? findShareGroup(coordinator, id)
 }

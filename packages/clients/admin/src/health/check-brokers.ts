@@ -73,7 +73,7 @@ export function checkAgreement(facts: Facts): CheckResult {
     const detail = sides.map(describe).join(' versus ')
     return sides.length > 1 && { condition, title: `brokers report different ${what}`, detail, todo, subjects: [] }
   }
-  const fixCluster = 'correct the addresses, or log.dirs of the broker that is in the wrong cluster'
+  const fixCluster = 'correct the addresses, or correct log.dirs on the broker that is in the wrong cluster'
   const fixView = 'if this persists, check whether the broker that disagrees can reach the controllers'
   const upgrade = 'this is normal during an upgrade; otherwise upgrade the older brokers'
   return {

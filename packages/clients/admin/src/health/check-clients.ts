@@ -51,7 +51,7 @@ export function checkTransactions({ transactions, nowMs }: Facts): CheckResult {
   const observation: Observation | false = hanging[0] !== undefined && {
     condition: 'transaction-hangs',
     title: `${plural(hanging.length, 'open transaction blocks', 'open transactions block')} ${plural(held.size, 'partition')}`,
-    detail: `consumers with read_committed have received no new records for ${age(hanging[0])}`,
+    detail: `read_committed consumers have received no new records for ${age(hanging[0])}`,
     todo: 'check the producer, and abort the transaction if the producer no longer exists',
     sinceMs: hanging[0].startMs,
     subjects: [{ type: 'transactions' }, ...Array.from(held.values(), partitionSubject)]

@@ -7,7 +7,7 @@ import { fullInMs } from './history.ts'
 
 const YEAR_MS = 365 * 86_400_000
 const freeSpace =
-  'lower retention.ms or retention.bytes of large topics, delete topics, move replicas, or enlarge the disk'
+  'lower retention.ms or retention.bytes on large topics, delete topics, move replicas, or increase the size of the disk'
 
 function disksOf(facts: Facts) {
   return facts.brokers.flatMap(({ id: broker, probe }) => {

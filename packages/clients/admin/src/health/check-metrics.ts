@@ -38,7 +38,7 @@ function quorumRules(vitals: readonly BrokerVitals[]): Rule[] {
     ['several-active-controllers', { count: active.length }, `${named('node', active)} each act as the controller`,
       'check the network and the CPU load of these nodes'],
     ['controller-unstable', most, `the controller changed ${most.count} times in 15 minutes`,
-      'unless a rolling restart is in progress, check the network and the disks of the metadata log']
+      'unless a rolling restart is in progress, check the network and the disks that hold the metadata log']
   ]
 }
 
@@ -48,7 +48,8 @@ function brokerRules(own: BrokerVitals): Rule[] {
   const events = (name: RateName, minutes: number) => eventsOf(own, name, minutes)
   // Only events from the last minute are counted, because a single burst is over before anyone can react to it.
   const ongoing = (name: RateName): Measurement => ({ ...events(name, 15), count: events(name, 1).count })
-  // Brokers count the samples above the threshold. If they make up more than 1%, the p99 is above the threshold.
+  // Brokers count the samples that exceed the threshold. If those make up more than 1% of all samples, the p99 is above
+  // the threshold.
   const p99 = (slow: RateName, all: RateName): Measurement =>
     events(slow, 5).count > events(all, 5).count / 100 ? ongoing(slow) : { count: 0 }
   const shrinks = events('isrShrinks', 4).count > 0 ? events('isrShrinks', 10) : { count: 0 }
@@ -82,7 +83,7 @@ function brokerRules(own: BrokerVitals): Rule[] {
     ['metadata-slow', { count: own.isController ? commitMs : 0 }, `metadata commits take ${Math.round(commitMs)} ms`,
       'give the metadata log its own disk with `metadata.log.dir`'],
     ['dead-letters-dropped', dropped, `${broker} has dropped ${plural(dropped.count, 'dead letter')}`,
-      "see the broker's log for the affected share group and the config that you need to set"],
+      "check the broker's log to find out which share group is affected and which config you need to set"],
     ...own.followerLags.map(([follower, count]): Rule => ['replica-lag', { count },
       `broker ${follower} is ${plural(count, 'record')} behind ${broker}`,
       "if the lag does not shrink, check the follower's disk and network", `${own.id} ${follower}`])

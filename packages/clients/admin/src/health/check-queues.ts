@@ -25,5 +25,5 @@ export function checkQueues({ queues }: Facts): CheckResult | undefined {
     ]
   })
   const unknown = [...missing, ...items.flatMap(({ reports }) => reports.missing)][0]
-  return { summary: `${count(items.length, 'share group')}, none is stalled`, observations, unknown }
+  return { summary: `${count(items.length, 'share group')}, none stalled`, observations, unknown }
 }

@@ -2,9 +2,9 @@ export interface Condition {
   readonly severity: 'critical' | 'warning' | 'info'
   /** A 'problem' makes `gregor doctor` exit with code 1. 'remark' is for conditions caused by load or past events. */
   readonly level: 'problem' | 'remark'
-  /** Describes when the condition holds. `{}` is a placeholder for the threshold. */
+  /** A description of the circumstances in which the condition holds. `{}` is a placeholder for the threshold. */
   readonly when: string
-  /** The threshold, in the same unit as in `when`. Zero if every occurrence is reported. */
+  /** The threshold, in the unit that `when` uses. Zero means that every occurrence is reported. */
   readonly threshold: number
   /** A finding is pending until it has lasted this long. */
   readonly forMinutes: number

@@ -17,7 +17,7 @@ const finding = s.object({
   id: s.string('Stays the same for as long as the finding persists.'),
   condition: s.string('The matching row in the table of health conditions.'),
   severity: s.oneOf(['critical', 'warning', 'info']),
-  isPending: s.boolean('True if it is not yet known that the condition has lasted for its minimum duration.'),
+  isPending: s.boolean('True until the condition is known to have lasted for its minimum duration.'),
   title: s.string(),
   detail: s.optional(s.string()),
   sinceMs: s.optional(s.number('The time at which the condition began, if known.')),

@@ -18,9 +18,9 @@ import { type DeadLetter, letterOf } from './letters.ts'
 import { deadLetterTopicIn, findPartitions, settingsOf } from './queue.ts'
 
 /**
- * Returns the name of a share group that has no members. Its start offsets track which of a queue's dead letters have
- * been resent. A consumer group would not work, because its offsets expire, which would cause the same dead letters to
- * be resent a second time.
+ * Returns the name of a queue's redrive group, which is a share group with no members. The group's start offsets track
+ * which of the queue's dead letters have been resent. A consumer group would not work here, because its offsets expire.
+ * The same dead letters would then be resent a second time.
  */
 const redriveGroupOf = (group: string): string => `${group}.redrive`
 export const isRedriveGroup = (group: string): boolean => group.endsWith(redriveGroupOf(''))

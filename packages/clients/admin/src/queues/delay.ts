@@ -3,8 +3,8 @@ import type { Session } from '../session.ts'
 import { retentionMsOf } from './queue.ts'
 
 /**
- * The check is skipped if the topic's configs cannot be read. In that case, the leader dead-letters any job whose delay
- * exceeds the limit.
+ * The check is skipped if the topic's configs cannot be read. If a job's delay then turns out to exceed the limit, the
+ * leader dead-letters the job.
  */
 export async function whyDelayIsTooLong(
   { cluster }: Session,

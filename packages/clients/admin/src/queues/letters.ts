@@ -33,7 +33,9 @@ const reasons = new Map<string | undefined, string>([
 export const headerText = ({ headers }: Job, name: string): string | undefined =>
   headers.findLast(({ key }) => key === name)?.value?.toString()
 
-/** Returns undefined if the record is not a dead letter, because any producer may write to the topic. */
+/**
+ * Returns undefined if the record is not a dead letter. This can happen because any producer may write to the topic.
+ */
 export function letterOf({ topic, partition }: TopicPartition, record: KafkaRecord): DeadLetter | undefined {
   const text = (name: string): string | undefined => headerText(record, prefix + name)
   const number = (name: string): number | undefined =>
@@ -73,7 +75,10 @@ export const originHeader = 'redriven-from'
 export const jobName = (origin: string, job: Job | undefined): string =>
   [origin, ...[job?.key, job?.value].map((bytes) => bytes && crc32c(bytes))].join()
 
-/** Increments the redrive count. Removes time headers that are in the past or would dead-letter the job again. */
+/**
+ * Increments the redrive count. Removes any time header that is in the past or that would cause the job to be
+ * dead-lettered again.
+ */
 export function redriven(job: Job, source: FetchPosition, nowMs: number, retentionMs: number): Job {
   const before = Number(/^\d{1,9}$/.exec(headerText(job, 'redriven') ?? '')?.[0] ?? 0)
   const dropped = ['redriven', originHeader, ...(hasExpired(job, nowMs) ? ['expires-at'] : [])]

@@ -16,7 +16,7 @@ export const restoreCluster = operation({
     ...recoveryFields
   }),
   result: s.object({
-    formerCluster: s.nullable(s.string('The cluster that owned the bucket. Null if that is this cluster.')),
+    formerCluster: s.nullable(s.string('The cluster that owned the bucket. Null if this cluster was the owner.')),
     lastSeenMs: s.nullable(s.number("The time of that cluster's last heartbeat.")),
     topics: s.array(recoveredTopic),
     otherTopics: s.nullable(

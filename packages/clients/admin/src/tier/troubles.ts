@@ -66,7 +66,7 @@ const heldByTransaction = {
 }
 const tooSlow = {
   cause: 'uploads to the bucket are too slow to catch up',
-  todo: 'check the bucket, the network and remote.log.manager.copy.max.bytes.per.second; wait if the backlog shrinks'
+  todo: 'check the bucket, the network and remote.log.manager.copy.max.bytes.per.second; if the backlog is already shrinking, just wait'
 }
 
 /** The object store's response appears in parentheses. It belongs to the cause of the problem, not to the advice. */

@@ -36,8 +36,8 @@ export interface OpenWrite extends TopicPartition, ProducerState {
 const HANGS_AFTER_MS = thresholdOf('transaction-hangs') * 60_000
 
 /**
- * Matches the transactions that are open in the partitions with those that the coordinators report. `unclaimed` lists
- * the ones that have no match.
+ * Matches the transactions that are open in the partitions against the transactions that the coordinators report.
+ * `unclaimed` lists the ones that have no match.
  */
 export function matchWrites(coordinated: readonly TransactionState[], writes: readonly OpenWrite[], nowMs: number) {
   const byProducer = groupBy(writes, ({ producerId }) => producerId)

@@ -9,7 +9,7 @@ function behind(topic: string, lag: number | null, lagSeconds: number | null = n
   return { topic, partition: 0, committedOffset: 100 - (lag ?? 0), endOffset: 100, stableOffset: 100, lag, lagSeconds }
 }
 
-test('the total lag is the sum over all partitions, and the worst partition has the oldest unread record', () => {
+test('the total lag is the sum over all partitions, and the worst partition is the one with the oldest unread record', () => {
   expect(lagSummary([behind('a', 90, 2), behind('b', 1, 60), behind('c', 0, 0)])).toMatchObject({
     lag: 91,
     lagSeconds: 60,
@@ -27,8 +27,9 @@ test('positions are read round-robin across groups, and a shared position is rea
 })
 
 /**
- * A broker with the topic `orders`. Partition 0 ends at offset 100 and has an open transaction from offset 90. Partition 1 has no
- * leader. `offsets` has the committed offsets of each group by partition, or an error code.
+ * A broker with the topic `orders`. Partition 0 ends at offset 100 and has an open transaction that starts at offset
+ * 90. Partition 1 has no leader. `offsets` maps each group either to its committed offsets, indexed by partition, or to
+ * an error code.
  */
 function broker(offsets: Record<string, readonly number[] | number>) {
   const fetchSizes: number[] = []

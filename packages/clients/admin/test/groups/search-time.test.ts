@@ -10,7 +10,7 @@ test.each(['yesterday', '21.11.2026', '2026-13-01', '2026-02-30', '2026-11-21T25
   }
 )
 
-test('a search time is rejected if it looks like an offset or a number of seconds, but an early date is accepted', () => {
+test('a search time is rejected if it looks like an offset or a timestamp in seconds, but an early date is accepted', () => {
   for (const text of ['1795262400', '5000000090', '99999999999'])
     expect(() => parseSearchTime(text)).toThrow('looks like an offset or like seconds')
   expect(parseSearchTime('1795262400000')).toBe(noon)

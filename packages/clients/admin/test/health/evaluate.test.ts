@@ -41,14 +41,14 @@ test('a healthy cluster has no findings, and the checks for unused features are 
 describe('missing facts', () => {
   const failed = { failure: 'timed out' }
 
-  test('are reported as "not checked" if only the Kafka port is reachable, which does not make the cluster unhealthy', () => {
+  test('are reported as "not checked" if only the Kafka port is reachable, and the cluster is not considered unhealthy because of them', () => {
     const change = { vitals: failed, groups: failed, transactions: failed }
     const names = ['clocks', 'readiness', 'certificates', 'metrics', 'groups', 'transactions']
     expect(incomplete(change)).toEqual(names.map((name) => `remark: not-checked ${name}`))
     expect(check('clocks', change)?.summary).toBeNull()
   })
 
-  test('are reported as a problem if the partition state cannot be determined', () => {
+  test('the health check reports a problem if it cannot determine the state of the partitions', () => {
     expect(incomplete({ partitions: failed })).toEqual(['problem: not-checked partitions'])
   })
 
@@ -89,7 +89,7 @@ describe('the broker check', () => {
     ])
   })
 
-  test('does not blame advertised.listeners for a dead broker that was not fenced because there is no controller', () => {
+  test('does not blame advertised.listeners when a dead broker is still unfenced because there is no controller', () => {
     expect(check('brokers', { ...withBroker(closed), quorum: { failure: 'timed out' } })?.findings).toMatchObject([
       { condition: 'broker-down', todo: 'start broker 1' }
     ])
@@ -115,7 +115,7 @@ describe('the broker check', () => {
     ])
   })
 
-  test('uses the Date header for a broker that does not report its clock, and lists brokers that sent no Date header', () => {
+  test('falls back to the Date header if a broker does not report its clock, and lists any brokers that did not send that header', () => {
     const dated = (id: number, aheadMs: number) => broker(id, { status: { clock: { aheadMs, uncertainMs: 500 } } })
     const change = { brokers: [dated(1, 0), dated(2, 4000), broker(3)], vitals: { failure: 'old version' } }
     expect(check('clocks', change)?.findings).toMatchObject([
@@ -197,7 +197,7 @@ describe('the disk check', () => {
     ])
   })
 
-  test('reports a directory that rejects records only once, and still reports other shortages', () => {
+  test('does not report a directory twice when it rejects records, but still reports other shortages', () => {
     const shortages = ['records wait for /data: free some space', 'too many open files']
     expect(titles(withVitals({ dirs: [{ path: '/data', failure: null, isShort: true }], shortages }))).toEqual([
       'a log directory of broker 1 rejects records',
@@ -262,7 +262,7 @@ describe('the reassignment check', () => {
   const drain: DrainStatus = { broker: 3, state: 'draining', up: true, replicas: 2, bytes: 9, moving: 1, stuck: [] }
   const of = (moves: MoveProgress[], ...drains: DrainStatus[]) => ({ moves: { value: { moves, drains } } })
 
-  test('reports nothing for reassignments and drains that make progress', () => {
+  test('reports nothing as long as reassignments and drains are making progress', () => {
     expect(check('moves', of([move(0), move(1, { bytesPerSecond: null })], drain))).toEqual({
       name: 'moves',
       summary: '2 reassignments in progress',

@@ -30,7 +30,7 @@ describe('a dead letter', () => {
     })
   })
 
-  test('is distinguished from other records in its topic', () => {
+  test('can be distinguished from ordinary records in the same topic', () => {
     expect(letter(job('a'))).toBeUndefined()
     expect(letter(job('a', { ...origin, '__dlq.errors.offset': '-1' }))).toBeUndefined()
   })
@@ -69,6 +69,6 @@ test.each([
   [{ 'deliver-at': '8000', 'expires-at': '10' }, ['without its expires-at', 'waits for its deliver-at']],
   [{ 'deliver-at': '8001' }, ['runs immediately: its deliver-at is beyond the retention']],
   [{ 'deliver-at': 'tomorrow' }, ['runs immediately: its deliver-at cannot be parsed']]
-])('a redrive of a job that has the headers %j shows the notes %j', (headers, notes) => {
+])('when a job with the headers %j is redriven, the notes %j are shown', (headers, notes) => {
   expect(timeNotes(job('a', headers), 5000, 3000)).toEqual(notes)
 })

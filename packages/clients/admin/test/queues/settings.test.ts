@@ -44,7 +44,7 @@ test('a second run changes only the given settings and does not re-enable disabl
   })
 })
 
-test('default configs are omitted if the broker does not know them', () => {
+test('default configs are omitted if the broker does not recognize them', () => {
   expect(changesOf(settings({}, { 'share.auto.offset.reset': 'latest' }), {}, 'dlq.jobs')).toEqual({
     'share.auto.offset.reset': 'earliest'
   })

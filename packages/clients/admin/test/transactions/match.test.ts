@@ -36,7 +36,7 @@ test('a transaction is reported as hanging after 15 minutes if it blocks a parti
   expect([hangs([write], 899_999), hangs([write], 900_000), hangs([], 900_000)]).toEqual([false, true, false])
 })
 
-test('a write is unclaimed if no transaction has the same producer and partition', () => {
+test("a write is unclaimed if no transaction matches both the write's producer and its partition", () => {
   const strays = [
     { ...write, producerId: 8 },
     { ...write, partition: 1 }

@@ -66,12 +66,12 @@ If this attempt fails, the record is delivered again.`)
     expect(explanation(from(report(status)))).toContain(words)
   })
 
-  test('explains offsets that are outside the log', () => {
+  test('covers offsets that are outside the log', () => {
     expect(explanation({}, { logEnd: 17 })).toContain('there is no such record yet')
     expect(explanation({}, { logStart: 18 })).toContain('it is deleted')
   })
 
-  test('warns that the record might have been skipped if the group started at the end of the log', () => {
+  test('if the group started at the end of the log, the explanation warns that the record might have been skipped', () => {
     const partitions = [{ ...lag, startOffset: 20 }]
     expect(explanation({ partitions })).not.toContain('skipped')
     expect(explanation({ partitions, offsetReset: 'latest' })).toContain(
@@ -80,7 +80,7 @@ If this attempt fails, the record is delivered again.`)
     expect(explanation({ partitions: [], offsetReset: 'latest' })).toContain('first worker will skip this record')
   })
 
-  test('does not claim that no worker holds the record unless the leader has responded', () => {
+  test('says that no worker holds the record only if the leader has responded', () => {
     expect(explanation({})).toContain('No worker holds it')
     expect(explanation({ reports: { partitions: [], missing: ['no response'] } })).not.toContain('No worker holds it')
   })

@@ -41,14 +41,14 @@ describe('the verdict on a partition', () => {
     })
   })
 
-  test('is offline if the leader cannot use its log, even though the metadata has a leader', () => {
+  test('is "offline" if the leader cannot use its log, even though the metadata lists a leader', () => {
     const verdict = judgePartition({ ...facts({ isr: [1, 2, 3] }), leaderLogFailed: true })
     expect(verdict).toMatchObject({ status: 'offline', acksAll: { accepted: false } })
     expect(verdict.replicas[0]!.note).toBe('its log is damaged, or its disk is missing')
     expect(verdict.todo).toEqual([expect.stringContaining('docs/runbooks/log-failed.md')])
   })
 
-  test('suggests mounting the volume before trying an unclean election if no replica is complete', () => {
+  test('if no replica is complete, suggests mounting the volume first, before resorting to an unclean election', () => {
     const { replicas, todo } = judge({ leader: -1, isr: [] })
     expect(replicas.map(({ note }) => note)).toEqual(Array.from({ length: 3 }, () => 'it is waiting for a leader'))
     expect(todo).toEqual([expect.stringContaining('mount the volume'), expect.stringContaining('unclean election')])

@@ -24,7 +24,10 @@ const HEADER_BYTES_MIN = 24
 export interface ConsumerOptions extends Isolation {
   /** Returns the exclusive end offset at which to stop reading a partition. By default, the consumer never stops. */
   readonly endOf?: (place: TopicPartition) => number
-  /** Called if the position is out of range. Returns a new offset or throws. The default skips and reports gaps. */
+  /**
+   * Called if the position is out of range. Returns a new offset or throws. The default handler skips over the missing
+   * records and reports the gap.
+   */
   readonly outOfRange?: (position: FetchPosition, log: { readonly start: number; readonly end: number }) => number
   /** The size limit for a fetch from one leader. A batch that exceeds the limit is still returned in full. */
   readonly fetchBytesMax?: number
@@ -37,7 +40,10 @@ export interface ConsumerOptions extends Isolation {
   readonly bufferedMsMax?: number
   /** Leaders are refreshed at this interval, so that a hung leader is detected before its fetch times out. */
   readonly leadersAgeMsMax?: number
-  /** If true, waits indefinitely for an unavailable leader. Storage errors are thrown after the retry timeout. */
+  /**
+   * If true, the consumer waits indefinitely for an unavailable leader to come back. Storage errors are thrown after
+   * the retry timeout.
+   */
   readonly waitsForLeaders?: boolean
   /** Called when the memory held by fetched records changes. */
   readonly onBuffered?: (bytes: number) => void
@@ -141,7 +147,10 @@ export class Consumer {
     return fetched.sort((a, b) => byPlace(a.place, b.place))
   }
 
-  /** Assigns the partitions and reads each one to its `endOf`, or until the context stops. Closes the consumer. */
+  /**
+   * Assigns the partitions and reads each one up to the offset that `endOf` returns for it. Reading ends early if the
+   * context stops. The consumer is closed afterward.
+   */
   async *readToEnd(start: readonly FetchPosition[]): AsyncGenerator<Fetched> {
     this.assign(start)
     try {
@@ -182,8 +191,8 @@ export class Consumer {
   async #awaitRecords({ waitMs = WAIT_MS_MAX, signal = this.#context.stopping }: PollOptions): Promise<void> {
     await this.#refreshLeaders()
     if (this.#failure === undefined && !signal.aborted) {
-      // If stale records were just dropped, wait for the maximum time. Otherwise, a caller that polls infrequently with
-      // a short timeout might never get any records.
+      // If stale records were just dropped, wait for the maximum time. Without this wait, a caller that polls
+      // infrequently with a short timeout might never get any records.
       const delayMs = this.#dropStale() ? WAIT_MS_MAX : Math.min(waitMs, WAIT_MS_MAX)
       this.#startFetches()
       if (this.#filled().length === 0) await this.#sleep(Math.max(delayMs, 1), signal)

@@ -30,7 +30,7 @@ export class Cursor implements FetchPosition {
   offset: number
   /** Monotonic time at which the buffered records arrived. */
   filledAtMs = 0
-  /** The monotonic time of the first of the consecutive failures at this offset. */
+  /** The monotonic time at which the current series of failures at this offset began. */
   failingSinceMs: number | undefined
   #fetched: Buffered | undefined
   #nextBatch = 0

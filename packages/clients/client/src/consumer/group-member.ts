@@ -23,7 +23,10 @@ const JOINING = 0
 const LEAVING = -1
 
 export interface Assignment {
-  /** Incremented each time the member is removed from the group, after which others may consume its partitions. */
+  /**
+   * Incremented each time the member is removed from the group. Once the member has been removed, other members may
+   * consume its partitions.
+   */
   readonly incarnation: number
   /** Sorted by topic id. Topics without assigned partitions are omitted. */
   readonly topics: readonly { readonly topicId: string; readonly partitions: readonly number[] }[]
@@ -79,7 +82,10 @@ export class GroupMember {
     session.stopping.addEventListener('abort', this.#alarm.ring, { once: true })
   }
 
-  /** Joins and starts the heartbeats. Resolves early if the context stops. Throws if the member is rejected. */
+  /**
+   * Joins the group and starts sending heartbeats. Resolves early if the context is stopped. Throws if the member is
+   * rejected.
+   */
   async join(): Promise<void> {
     const delayMs = await this.#runHeartbeats(() => this.#epoch !== JOINING || this.#session.stopping.aborted)
     this.check()
@@ -176,7 +182,10 @@ export class GroupMember {
     }
   }
 
-  /** After `delayMs`, sends heartbeats until `done` returns true. Returns the delay until the next one. */
+  /**
+   * Waits for `delayMs`, and then sends heartbeats until `done` returns true. Returns the delay until the next
+   * heartbeat.
+   */
   async #runHeartbeats(done: () => boolean, delayMs = 0): Promise<number> {
     const isOver = (): boolean => done() || this.#failure !== undefined
     while (!isOver()) {

@@ -22,7 +22,10 @@ export interface DialOptions {
   readonly tls?: ClientTls | undefined
   /** Undefined to skip SASL authentication. */
   readonly sasl?: SaslLogin | undefined
-  /** Advice from the calling program. It is added to the error after a timeout, or if the listener may require TLS. */
+  /**
+   * Advice supplied by the calling program. It is added to the error message if a timeout occurs or if the listener
+   * might require TLS.
+   */
   readonly advice?: { readonly timeout: string; readonly tls: string }
 }
 

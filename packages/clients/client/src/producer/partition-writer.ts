@@ -12,8 +12,8 @@ const IN_FLIGHT_MAX = 5
 /** The approximate encoded size of a record, excluding its key, value and headers. */
 const RECORD_OVERHEAD_BYTES = 16
 /**
- * A record above this size is not tried with the first codec, because a broker closes the connection when it receives a
- * very large request.
+ * If a record is larger than this, the producer skips the first codec, because a broker closes the connection when it
+ * receives a very large request.
  */
 const UNCOMPRESSED_BYTES_MAX = 8_000_000
 
@@ -175,7 +175,10 @@ export class PartitionWriter {
     return produceBatch(this.#owner.context.cluster, { ...this.#place, records }, this.#owner)
   }
 
-  /** This error has no code, because the last code does not reveal whether an earlier attempt wrote the batch. */
+  /**
+   * This error has no error code, because the code from the last attempt does not reveal whether an earlier attempt
+   * wrote the batch.
+   */
   #timedOut(cause: KafkaError): KafkaError {
     return new KafkaError(`cannot write to ${this.#name}: ${cause.message}`, { cause })
   }

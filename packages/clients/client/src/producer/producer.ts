@@ -44,7 +44,9 @@ export interface ProducerRecord extends NewRecord, TopicPartition {}
  * failure.
  */
 export class Producer {
-  /** Rejects once a record from `append` has failed and no batches are in flight. */
+  /**
+   * Rejects when a record that was passed to `append` has failed, but only after all in-flight batches have completed.
+   */
   readonly failed: Promise<never>
   readonly #owner: WriterOwner
   readonly #transactions: TransactionManager | undefined

@@ -12,7 +12,10 @@ import { retry } from '../retry.ts'
 import type { BatchIdentity, IdentitySource, ProducerId } from './producer-ids.ts'
 
 const DEFAULT_TIMEOUT_MS = 60_000
-/** The first version of EndTxn and TxnOffsetCommit for transaction.version 2. TxnOffsetCommit 6 needs topic ids. */
+/**
+ * The first version of EndTxn and TxnOffsetCommit that supports transaction.version 2. Version 6 of TxnOffsetCommit
+ * requires topic ids.
+ */
 const versions = { min: 5, max: 5 }
 
 export interface TransactionOptions {

@@ -41,7 +41,10 @@ const lostCodes: ReadonlySet<number | undefined> = new Set([
   ErrorCode.INVALID_SHARE_SESSION_EPOCH
 ])
 
-/** After these errors, the lock may still be valid. A retry may succeed on a new leader, or later on the same one. */
+/**
+ * After these errors, the lock may still be valid. A retry may succeed on a new leader, or it may succeed on the same
+ * leader later.
+ */
 const movedCodes: ReadonlySet<number | undefined> = new Set([
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
@@ -95,7 +98,10 @@ export class LeaderLink {
     })
   }
 
-  /** Takes over a lock that a previous leader granted, so that acknowledgements for the lock go to this leader. */
+  /**
+   * Takes over a lock that was granted by a previous leader, so that acknowledgements for the lock are sent to this
+   * leader.
+   */
   adopt(lock: number): Promise<void> {
     return this.#requests.run(async () => {
       const isOpen = this.#openSession() !== undefined
@@ -178,7 +184,8 @@ export class LeaderLink {
     if (!share.open) for (const { lock } of sent) if (this.#locks.get(lock)?.isKeyed === true) this.#locks.detach(lock)
     for (const own of groupBy(sent, ({ topicId, partition }) => `${topicId}:${partition}`).values()) {
       const outcome = outcomeAt(own[0]!)
-      // A single lost lock makes all acknowledgements for the partition fail. Bisect the list to find that lock.
+      // If even one lock has been lost, all acknowledgements for the partition fail. Bisect the list to find the lost
+      // lock.
       if (outcome.status === 'lost' && own.length > 1) await this.#sendHalves(own)
       else for (const one of own) this.#settle(one, outcome)
     }
@@ -191,8 +198,8 @@ export class LeaderLink {
   }
 
   #settle({ lock, type, resolve }: Waiting, outcome: Outcome): void {
-    // Keep the lock if a renewal fails, because a broker that has renewals disabled returns the same error as for a
-    // lost lock.
+    // Keep the lock if a renewal fails. If renewals are disabled on the broker, it returns the same error that it would
+    // return for a lost lock.
     if (type === 'renew' && outcome.status === 'done') this.#locks.renew(lock, outcome.lockMs)
     if (outcome.status !== 'done' && movedCodes.has(outcome.errorCode)) this.#locks.detach(lock)
     else if (type !== 'renew' && outcome.status !== 'failed') this.#locks.remove(lock)

@@ -5,7 +5,10 @@ type Take = ShareConsumer['take']
 /** Every Nth `take` starts with a lower-priority topic, so that no topic is starved. Leaders use the same rule. */
 const TAKES_PER_REVERSAL = 10
 
-/** Each leader applies share.topic.priority only to its own partitions, so poll them all for one priority at a time. */
+/**
+ * Each leader applies share.topic.priority only to its own partitions, so this function polls all the leaders for one
+ * priority level at a time.
+ */
 export function takeByPriority(
   consumer: { readonly take: Take },
   topics: readonly string[],
@@ -28,8 +31,8 @@ function ranksOf(topics: readonly string[], priority: readonly string[]): string
 }
 
 /**
- * The lower priorities take turns going first. Otherwise, a busy high priority and a busy low priority could starve the
- * one in the middle.
+ * The lower priority levels take turns going first. Otherwise, if a high level and a low level were both busy, they
+ * could starve the level between them.
  */
 function rotated(ranks: string[][], take: number): string[][] {
   if (take % TAKES_PER_REVERSAL !== 0 || ranks.length < 2) return ranks

@@ -213,7 +213,10 @@ export class ShareConsumer {
     return []
   }
 
-  /** Only the fetch from the last leader in a round waits for records. It waits until `endMs` at the latest. */
+  /**
+   * Each round fetches from the leaders in turn, and only the last fetch waits for records. That fetch waits until
+   * `endMs` at the latest.
+   */
   async #pollLeaders(options: TakeOptions, endMs: number): Promise<Delivery[]> {
     const { topics, bytesMax = DEFAULT_BYTES_MAX } = options
     const routes = Array.from(await this.#currentRoutes(), ([leader, all]) => ({

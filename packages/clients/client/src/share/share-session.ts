@@ -114,7 +114,8 @@ export class ShareSession {
       checked(response.errorCode, `group ${this.#member.groupId}`, response.errorMessage)
       return response
     } catch (error) {
-      // If the connection is still open, the request was never sent, because the broker does not support its version.
+      // If the connection is still open, the request was never sent. This happens when the broker does not support the
+      // version of the request.
       const isUnsupported = error instanceof KafkaError && error.code === undefined && this.open
       this.#connection.close()
       throw isUnsupported ? new KafkaError(error.message, { code: ErrorCode.UNSUPPORTED_VERSION }) : error

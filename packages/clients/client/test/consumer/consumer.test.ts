@@ -65,7 +65,7 @@ test('fails if the position is beyond the end of the log', async () => {
   await expect(read(9, { end: Infinity }).offsets).rejects.toMatchObject({ code: ErrorCode.OFFSET_OUT_OF_RANGE })
 })
 
-test('waits for a leader to be elected within the retry timeout', async () => {
+test('waits for a leader, as long as one is elected within the retry timeout', async () => {
   expect(await read(5, { leaderAtMs: 29_000 }).offsets).toEqual([5, 6, 7])
 })
 

@@ -185,7 +185,7 @@ describe('GroupMember', () => {
     )
   })
 
-  test('reports that it is retrying, and fails after 30 seconds without a coordinator', async () => {
+  test('reports that it is retrying, and fails if no coordinator is available for 30 seconds', async () => {
     const { member, remarks } = scripted([{ errorCode: ErrorCode.NOT_COORDINATOR }])
     await expect(member.join()).rejects.toThrow(/^group shop has no available coordinator: .*\(NOT_COORDINATOR\)$/)
     expect(remarks).toEqual([
@@ -199,7 +199,7 @@ describe('GroupMember', () => {
     )
   })
 
-  test('explains what will happen if it cannot leave the group', async () => {
+  test('explains the consequences when it cannot leave the group', async () => {
     const { member, remarks } = scripted([{ epoch: 3 }, 'silence'])
     await member.join()
     await member.leave()

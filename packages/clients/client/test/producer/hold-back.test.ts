@@ -33,13 +33,13 @@ test('a short input is read completely first, so nothing is yielded if reading f
   expect(failing).toEqual(['read a', 'read b'])
 })
 
-test('yielding starts once a long input reaches the limit', async () => {
+test('starts yielding items as soon as the buffered input reaches the limit', async () => {
   const log: string[] = []
   await taken(holdBack(pieces(['12345', '67890', 'a', 'b'], log), size, limits), log)
   expect(log).toEqual(['read 12345', 'read 67890', 'read a', 'take 12345', 'take 67890', 'take a', 'read b', 'take b'])
 })
 
-test('buffering stops when the input goes idle, but only after the first item has arrived', async () => {
+test('buffering stops when the input goes idle, provided that at least one item has arrived', async () => {
   let pauses = 0
   const pause = (): Promise<void> => {
     pauses++

@@ -14,7 +14,7 @@ async function all(source: AsyncIterable<Buffer>, bytesMax?: number): Promise<st
 
 const bytewise = (content: Buffer): Buffer[] => Array.from(content, (byte) => Buffer.from([byte]))
 
-test('yields all lines of a chunk at once, and accepts a last line that has no line break', async () => {
+test('yields all the lines in a chunk together, and accepts a final line that has no line break', async () => {
   expect(await all(chunks('a\nb\r\n', 'c', 'd\n\ne'))).toEqual([['a', 'b'], ['cd', ''], ['e']])
   expect(await all(chunks())).toEqual([])
 })
@@ -36,7 +36,7 @@ test.each([
   expect((await all(chunks(...bytewise(content)))).flat()).toEqual(lines)
 })
 
-test('keeps bytes that are only a prefix of a byte-order mark', async () => {
+test('keeps bytes that match only the beginning of a byte-order mark', async () => {
   expect(await all(chunks(Buffer.from([0xef, 0xbb])))).toEqual([['\xef\xbb']])
   expect(await all(chunks(Buffer.from([0xff]), 'a\n'))).toEqual([['\xffa']])
 })

@@ -149,7 +149,7 @@ describe('Producer.append', () => {
     await Promise.all([respond(1), respond(2), flushed])
   })
 
-  test('after the first batch, pipelines up to five full batches and holds back the last one', async () => {
+  test('once the first batch is acknowledged, the producer pipelines up to five full batches and holds back the final batch', async () => {
     const { write, sent, respond, logs } = withHeldResponses()
     const flushed = write('ABCDEFGH')
     await nextTick()

@@ -31,7 +31,7 @@ test('returns only the acquired records of a batch, each with its delivery count
   ).toEqual({ records: ['11#3', '13#1', '14#1'], gaps: [], unreadable: [] })
 })
 
-test('reports compacted offsets and transaction markers as gaps', () => {
+test('an offset is reported as a gap if its record was removed by compaction or is a transaction marker', () => {
   const batches = [batch(0, [0, 2]), batch(3, [0], { control: true, transactional: true }), batch(6, [0])]
   expect(read(batches, [[0, 6, 1]])).toEqual({ records: ['0#1', '2#1', '6#1'], gaps: [1, 3, 4, 5], unreadable: [] })
 })

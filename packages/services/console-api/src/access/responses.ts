@@ -22,7 +22,7 @@ export interface AccessVerdict {
   /** For example `User:alice has the permission Write on topic orders.` */
   readonly sentence: string
   readonly reason: string
-  /** The client addresses that get the opposite authorization result. */
+  /** The client addresses for which the authorization result is reversed. */
   readonly exceptFrom: readonly string[]
 }
 
@@ -35,14 +35,17 @@ export interface AccessLoss {
 }
 
 export interface AccessLossesResponse {
-  /** The most recently used permissions that would be lost, newest first. */
+  /** The permissions that would be lost. Only the most recently used ones are listed, starting with the most recent. */
   readonly losses: readonly AccessLoss[]
   readonly hasMore: boolean
   /** The time when the authorizer started tracking which permissions clients use. Null if there is no authorizer. */
   readonly sinceMs: number | null
   /** The brokers that did not report which permissions their clients use. */
   readonly missing: readonly number[]
-  /** True if the change would remove the caller's permission to alter ACLs, which the caller needs to undo it. */
+  /**
+   * True if the change would remove the caller's permission to alter ACLs. The caller needs that permission to undo the
+   * change.
+   */
   readonly locksOut: boolean
 }
 

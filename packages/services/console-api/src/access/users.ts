@@ -11,7 +11,10 @@ const ofNewUsers = [
   { name: 'SCRAM-SHA-512', iterations: 4096 }
 ]
 
-/** With `replace`, resets the password for all of the user's mechanisms. The password appears only in the response. */
+/**
+ * If `replace` is set, this resets the user's password for every mechanism that the user has. The password appears only
+ * in the response.
+ */
 export async function givePassword(request: HttpRequest): Promise<PasswordResponse> {
   const { session, caller } = request
   caller.require(permissions.cluster.alter)
@@ -24,7 +27,8 @@ export async function givePassword(request: HttpRequest): Promise<PasswordRespon
       : new HttpError(409, `User ${name} already exists. Choose another name, or give that user a new password.`)
   }
   const mechanisms = known?.mechanisms ?? ofNewUsers
-  // An id has 22 characters and needs no quoting in a config file or a shell.
+  // A generated id works well as a password, because it is 22 characters long and needs no quoting in a config file or
+  // a shell.
   const password = session.newId()
   const credentials = mechanisms.map(({ name, iterations }) => ({ mechanism: name as ScramMechanism, iterations }))
   // Use a separate session, because the request's session closes when the caller's login becomes invalid. Otherwise

@@ -72,7 +72,7 @@ function inSyncReplicas({ before, after, partitions }: TopicChange): ConfigEffec
   const refusing = partitions.filter(({ inSync, replicas }) => inSync < Math.min(least, replicas)).length
   if (refusing > 0)
     return harm(`${count(refusing, 'partition')} will reject writes with acks=all: too few replicas are in sync.`)
-  if (least === 1) return harm('A record may be acknowledged when it is stored on only one broker.')
+  if (least === 1) return harm('A record may be acknowledged even though it is stored on only one broker.')
   const isTight = partitions.some(({ inSync }) => inSync <= least)
   return isTight ? harm('Writes with acks=all are rejected as soon as one replica is unavailable.') : undefined
 }

@@ -32,7 +32,7 @@ export function configRow(
   sources: BrokerConfigSources
 ): ConfigRow {
   const key = keyOf(kind, config.name)
-  // As in Kafka, a broker reports retention.ms as a default value if it is derived from log.retention.hours.
+  // As in Kafka, if retention.ms is derived from log.retention.hours, the broker reports it as a default value.
   const isInherited = kind === 'topic' && key !== undefined && config.configSource === ConfigSource.default
   const source = isInherited ? fallbackOf(kind, config, sources).source : sourceText(config.configSource)
   const isOwn = source === (kind === 'broker' && name === 'default' ? 'all brokers' : kind)

@@ -44,7 +44,7 @@ export function deleteWithUndo(request: HttpRequest, group: string): Promise<Htt
   return changeGroup(request, group, async (_, state) => {
     if (state === undefined) throw unknownGroup(group)
     const store = storeOf(state)
-    // The deletion also removes offsets in topics that the caller cannot see, so save those offsets too.
+    // The deletion also removes the group's offsets for topics that the caller cannot see, so save those offsets too.
     const committed = await asBroker(node, async ({ cluster, pause }) =>
       store.read(await cluster.coordinator(group, pause), group)
     )

@@ -22,7 +22,9 @@ export async function keepOffsets({ node, caller }: HttpRequest, { group, ...cha
     await appendUndo(node, group, JSON.stringify({ ...change, principal: caller.principal }))
   } catch (cause) {
     const problem = `Nothing was changed, because the old offsets could not be saved: ${asError(cause).message}.`
-    throw new HttpError(503, `${problem} Try again, or use \`gregor groups\`, which does not save them.`, { cause })
+    throw new HttpError(503, `${problem} Try again, or use \`gregor groups\`, which does not save the old offsets.`, {
+      cause
+    })
   }
 }
 
@@ -62,7 +64,7 @@ export async function keptChange(
   return { ...kept, moves }
 }
 
-/** Returns undefined if the record was written to the topic by some other client. */
+/** Returns undefined if some other client wrote this record to the topic. */
 function keptIn({ value }: KafkaRecord) {
   try {
     const { act, principal, ...change } = inputOf(keptRecord, JSON.parse(value?.toString() ?? ''))

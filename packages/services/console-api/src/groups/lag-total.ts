@@ -9,7 +9,7 @@ type Lag = Pick<PartitionLag, 'lag' | 'lagSeconds'>
 
 const isLate = ({ lagSeconds }: Lag): boolean => (lagSeconds ?? 0) >= 60
 
-/** All groups that are keeping up compare as equal, so that their rows are not reordered on every refresh. */
+/** Groups that are keeping up are all treated as equal, so that their rows are not reordered on every refresh. */
 export const lateFirst = (a: Lag, b: Lag): number => (isLate(a) || isLate(b) ? worstFirst(a, b) : 0)
 
 export const scheduledIn = (partitions: readonly GroupPartitionLag[]): number =>

@@ -11,7 +11,10 @@ const EXCERPT_BYTES = 80
 
 type TopicRecord = KafkaRecord & { readonly topic: string }
 
-/** Reads up to PARTITIONS_MAX positions, skipping unauthorized ones. The result is keyed by `partitionText`. */
+/**
+ * Reads the next record at each position, for at most PARTITIONS_MAX positions. Skips positions that the caller is not
+ * authorized to read. The result is keyed by `partitionText`.
+ */
 export async function nextRecords(
   request: HttpRequest,
   positions: readonly FetchPosition[]

@@ -17,7 +17,7 @@ export class RecordTimes implements UnreadTimes {
 
   get(lag: PartitionLag): number | undefined {
     const known = this.#times.get(this.#keyOf(lag))
-    // If only transaction markers were unread, the cache entry is valid only until the log grows.
+    // If the only unread records were transaction markers, the cache entry becomes invalid as soon as the log grows.
     return known?.timeMs === Infinity && known.endOffset !== lag.endOffset ? undefined : known?.timeMs
   }
 

@@ -55,7 +55,7 @@ export interface PartitionDeliveries extends TopicPartition {
   readonly findings: readonly string[]
 }
 
-/** Omits partitions from which no member has fetched recently. */
+/** A partition is omitted if no member has fetched from it recently. */
 export interface DeliveriesResponse {
   readonly partitions: readonly PartitionDeliveries[]
   readonly missing: readonly string[]

@@ -18,7 +18,10 @@ interface ShareLag extends GroupPartitionLag {
   readonly ready: PartitionLag
 }
 
-/** Adds the count of scheduled records and the first deliverable record, as reported by the partition leaders. */
+/**
+ * Adds two values that the partition leaders report: the number of scheduled records, and the offset of the first
+ * deliverable record.
+ */
 export function withReadyLags({ partitions, reports }: Omit<Queue, 'group'>): ShareLag[] {
   const byPartition = new Map(reports.partitions.map((report) => [partitionText(report), report]))
   return partitions.map((atStart) => {

@@ -15,7 +15,7 @@ export class RecordProcess {
   async run(task: Task): Promise<Done> {
     const done = await this.#worker.ask<Done>(task)
     if (done.ok) return done.value
-    if (done.error.kind === 'busy') throw new HttpError(503, 'The broker is busy with other records. Try again.')
+    if (done.error.kind === 'busy') throw new HttpError(503, 'The broker is busy processing other records. Try again.')
     const { partition, from } = task.slice.span
     throw new HttpError(
       422,

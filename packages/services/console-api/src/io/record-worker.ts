@@ -7,7 +7,8 @@ const lowPriority = Math.min(getPriority() + PRIORITY_BELOW_NORMAL, PRIORITY_LOW
 
 serveTasks(async (task: Task) => {
   const done = await runTask(task)
-  // The first task loads code while a user is waiting. At low priority, that could take seconds on a busy machine.
+  // Lower the priority only after the first task, because that task loads code while a user is waiting. At low
+  // priority, loading the code could take seconds on a busy machine.
   if (getPriority() < lowPriority) setPriority(lowPriority)
   return done
 })

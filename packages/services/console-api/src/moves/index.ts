@@ -16,7 +16,7 @@ export const movesRoutes: readonly Route[] = [
   ),
   route.get(
     'reassignments/{topic}/{partition}',
-    'Returns the replicas of a partition and the brokers that it could be moved to.',
+    'Returns the replicas of a partition, along with the brokers that the partition could be moved to.',
     'Describe on the topic',
     placement
   )

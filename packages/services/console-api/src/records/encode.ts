@@ -2,7 +2,7 @@ import { err, ok, type Result } from '@gregor/base'
 import { isUnicode, parseJson } from '@gregor/schemas'
 import type { DraftEncoding } from './responses.ts'
 
-/** Returns an error for invalid input, which `Buffer.from` would silently drop. */
+/** Returns an error for invalid input, whereas `Buffer.from` would silently drop the invalid characters. */
 export function encodeText(text: string, encoding: Exclude<DraftEncoding, 'schema'>): Result<Buffer, string> {
   if (!isUnicode(text)) return err('contains an unpaired surrogate, which cannot be encoded as UTF-8.')
   if (encoding === 'text') return ok(Buffer.from(text))

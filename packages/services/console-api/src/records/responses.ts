@@ -43,7 +43,8 @@ export interface DatumDraft {
   /** The Protobuf message type. Defaults to the first one in the schema. */
   readonly message?: string | undefined
   /**
-   * The base64 payload that `text` was decoded from. If the payload still decodes to `text`, it is written unchanged.
+   * The base64 payload that `text` was decoded from. If the payload still decodes to `text`, the payload is written
+   * unchanged.
    */
   readonly original?: string | undefined
 }
@@ -56,7 +57,7 @@ export interface RecordDraft {
 
 export interface ResentRecords {
   readonly written: number
-  /** The reason why resending stopped early. `left` lists the records that were not resent. */
+  /** The reason why the resend stopped early. The `left` field lists the records that were not resent. */
   readonly failure: string | null
   readonly left: readonly RecordPlace[]
 }

@@ -31,7 +31,7 @@ export async function describeSubject(request: HttpRequest): Promise<SubjectResp
   const [live = [], level, { configs }, { mode }] = await Promise.all([
     registry.find<number[]>('GET', url`/subjects/${subject}/versions`),
     registry.levelInForce(subject),
-    // The API does not distinguish a subject's own compatibility level from an inherited one.
+    // The API does not indicate whether a subject's compatibility level was set on the subject or inherited.
     registryOf(node).store.current(),
     registry.ask<{ mode: string }>('GET', url`/mode/${subject}?defaultToGlobal=true`)
   ])

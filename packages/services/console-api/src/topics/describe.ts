@@ -24,7 +24,7 @@ export function listTopics(request: HttpRequest): TopicList {
   return { topics, isFiltered: request.node.authorizer !== undefined, denied: { create } }
 }
 
-/** The caller may open the form if it is allowed to create at least one topic. */
+/** Returns whether the caller is allowed to create at least one topic. If so, the caller may open the form. */
 function mayCreateAny({ node, caller }: HttpRequest): boolean {
   if (caller.may(permissions.cluster.create) || caller.may(permissions.topic.create, '*')) return true
   return [...node.metadata.image.acls.values()].some(

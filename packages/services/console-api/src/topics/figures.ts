@@ -9,7 +9,7 @@ import { offsetsAt } from './offsets.ts'
 
 /** The ListOffsets query for the record with the largest timestamp (KIP-734). */
 const LARGEST_TIMESTAMP = -3
-/** A leader handles this many partitions in a few milliseconds. */
+/** A leader can process this many partitions in a few milliseconds. */
 const PARTITIONS_AT_ONCE = 250
 
 const activities: Part<WeakMap<PartitionImage, Activity>> = { open: () => new WeakMap() }

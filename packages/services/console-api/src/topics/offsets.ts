@@ -9,7 +9,10 @@ export interface TimedOffset {
   readonly timestamp: number
 }
 
-/** Sends ListOffsets to the leaders in the metadata image. Omits a partition if its leader does not respond. */
+/**
+ * Sends ListOffsets requests to the partition leaders, which it looks up in the metadata image. A partition is omitted
+ * from the result if its leader does not respond.
+ */
 export async function offsetsAt(
   cluster: Cluster,
   partitions: readonly PartitionImage[],

@@ -20,7 +20,10 @@ export async function describeTier(request: HttpRequest): Promise<TopicTier> {
   }
 }
 
-/** Estimates each partition's size as `retention.bytes` counts it: uploaded bytes plus bytes not yet uploaded. */
+/**
+ * Estimates the size of each partition as it is counted for `retention.bytes`. This is the sum of the bytes that have
+ * been uploaded and the bytes that have not been uploaded yet.
+ */
 export async function tieredSizes(
   request: HttpRequest,
   topic: string

@@ -9,8 +9,8 @@ import { bodyOf, long } from '../input.ts'
 
 /**
  * Writes an abort marker for an orphaned transaction that starts at `offset` in a partition (KIP-664). This is not
- * implemented as an admin operation, because only the broker's own permissions are sufficient to verify that no
- * coordinator owns the transaction.
+ * implemented as an admin operation, because it must verify that no coordinator owns the transaction. That check
+ * requires the broker's own permissions.
  */
 export async function abortOrphan(request: HttpRequest): Promise<void> {
   const { caller, node } = request
@@ -27,7 +27,7 @@ export async function abortOrphan(request: HttpRequest): Promise<void> {
   if (orphan === undefined || leader === undefined)
     throw new HttpError(
       409,
-      `Nothing was aborted: no transaction without a coordinator starts at offset ${offset} of ${name}.`
+      `Nothing was aborted: offset ${offset} of ${name} is not the start of a transaction that has no coordinator.`
     )
   const { producerId, producerEpoch } = orphan
   const topics = [{ name: place.topic, partitionIndexes: [place.partition] }]

@@ -28,7 +28,7 @@ export const vitalsRoutes = (local: LocalNode): readonly Route[] => [
 
 /** Health data is read with the broker's own permissions, so show it only to callers who may describe the cluster. */
 class ClusterVitals {
-  /** Includes brokers that have died, so that the cluster's history does not change when a broker fails. */
+  /** Brokers that have died are kept in this map, so that the cluster's history does not change when a broker fails. */
   readonly histories = new Map<number, History>()
   readonly #node: HttpNode
   readonly #readings = new Map<number, CachedValue<ReportedVitals>>()

@@ -13,7 +13,7 @@ function aliceLoses(before: Policy, change: Partial<PolicyChange>): boolean {
   return lostBy(before, { add: [], remove: [], removedUser: undefined, ...change })(use)
 }
 
-test('an ACL entry survives a round trip and never matches several ACLs', () => {
+test('an ACL entry survives a round trip and never matches more than one ACL', () => {
   const denial = acl({ resource: 'transactionalId', prefixed: true, deny: true, host: '10.0.0.1' })
   expect(acl(entryOf(denial))).toEqual(denial)
   expect(() => acl({ operation: 'Any' })).toThrow('operation Any')
@@ -35,12 +35,12 @@ test('a permission is lost only when its last ACL is removed', () => {
   expect(aliceLoses(policy(acl(), acl({ principal: '*' })), { remove: [acl()] })).toBe(false)
 })
 
-test('a user can lose a permission if a Deny is added, the user is removed, or an open topic gets its first ACL', () => {
+test('a user can lose a permission when a Deny ACL is added, when the user is removed, or when a topic that was open to everyone gets its first ACL', () => {
   expect(aliceLoses(policy(acl()), { add: [acl({ name: '*', deny: true })] })).toBe(true)
   expect(aliceLoses(policy(acl()), { removedUser: 'User:alice' })).toBe(true)
   expect(aliceLoses({ ...policy(), allowsWithoutAcl: true }, { add: [acl({ principal: 'bob' })] })).toBe(true)
 })
 
-test('a permission that was already denied is not reported as lost', () => {
+test('a permission is not reported as lost if it was already denied before the change', () => {
   expect(aliceLoses(policy(), { removedUser: 'User:alice' })).toBe(false)
 })

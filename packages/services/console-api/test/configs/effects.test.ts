@@ -21,7 +21,7 @@ test.each<[Values, Partial<PartitionFacts>, string]>([
   [{ 'min.insync.replicas': 3 }, { inSync: 2 }, '1 partition will reject writes'],
   [{ 'min.insync.replicas': 3 }, {}, 'as soon as one replica is unavailable'],
   [{ 'unclean.leader.election.enable': true }, {}, 'then lost']
-])('when the change %j is made to a topic that has %j, the preview says "%s"', (change, facts, text) => {
+])('given the change %j and the topic state %j, the preview says "%s"', (change, facts, text) => {
   expect(told(change, facts)).toContain(text)
 })
 

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals'
 import { facts, nowMs, withBroker, withPartition, withVitals } from '../../../../clients/admin/test/health/support.ts'
 import { healthView, type Sightings } from '../../src/overview/overview.ts'
 
-test('if the start time of a finding is unknown, the finding stays pending for a minute each time it appears', () => {
+test('a finding with an unknown start time stays pending for a minute each time it appears', () => {
   const seen: Sightings = new Map()
   const lagging = withVitals({ followerLags: [['2', 200_000]] })
   const views = [0, 30, 60, 200].map((seconds) =>

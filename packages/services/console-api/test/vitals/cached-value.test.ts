@@ -21,7 +21,7 @@ test('viewers share a value while it is fresh, but get an error if a refresh fai
   expect(await next).toEqual({ failure: 'gone' })
 })
 
-test('a refresh that hangs is not started again, and callers get the previous value for a limited time', async () => {
+test('while a refresh is hanging, no new refresh is started, and callers get the previous value for a limited time', async () => {
   const { time, readings, cached } = setUp()
   const first = cached.get()
   readings[0]!.resolve('a')

@@ -15,7 +15,10 @@ interface Session {
 /** This interval plus the timeout must be under 2 s, so that an unresponsive broker is reported within that time. */
 const PAUSE_MS = 500
 const TIMEOUT_MS = 1200
-/** This is longer than the timeout after which the notice is shown, so that a slow response can still clear it. */
+/**
+ * How long to wait before giving up on a request. This is longer than the timeout that triggers the notice, so that a
+ * slow response can still arrive and clear the notice.
+ */
 const GIVE_UP_MS = 5000
 
 /** The logged-in user and the broker that serves the page. Undefined until the first response. */

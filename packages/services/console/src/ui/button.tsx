@@ -11,7 +11,8 @@ import { Text } from './text.tsx'
 export interface ButtonProps {
   readonly kind?: 'plain' | 'primary' | 'danger' | 'quiet'
   /**
-   * Set this for buttons in table rows. A small disabled button shows why it is disabled only on hover or when pressed.
+   * Set this for buttons in table rows. If a small button is disabled, the reason is shown only when the user hovers
+   * over the button or presses it.
    */
   readonly small?: boolean
   readonly icon?: IconName
@@ -23,7 +24,7 @@ export interface ButtonProps {
   readonly changes?: boolean
   /** The missing permission, such as `Delete on topic orders`. */
   readonly denied?: string | undefined
-  /** The reason why the button is disabled, if it is not a missing permission. */
+  /** Explains why the button is disabled when the reason is something other than a missing permission. */
   readonly off?: string | undefined
   /** Disables the button without an explanation. Use this when the reason is obvious. */
   readonly disabled?: boolean

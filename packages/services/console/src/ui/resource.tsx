@@ -32,7 +32,10 @@ interface ResourceOptions {
 /** The displayed data is marked as stale if a response is overdue by more than this time. */
 const GRACE_MS = 7000
 
-/** Data from components that were just unmounted. Reusing it on the next tab keeps the heading from flickering. */
+/**
+ * Data from components that were just unmounted. When the user switches tabs, the new tab reuses this data so that the
+ * heading does not flicker.
+ */
 const handedOver = new Map<string | undefined, Reading<unknown>>()
 
 function handOver(path: string, reading: Reading<unknown>): void {

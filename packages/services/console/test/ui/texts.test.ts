@@ -12,7 +12,7 @@ describe('malicious names', () => {
     expect(visible('Grüße 👩‍🔬')).toBe('Grüße 👩‍🔬')
   })
 
-  test('reach a shell command unchanged', () => {
+  test('are passed to a shell command unchanged', () => {
     const names = ['orders', '', 'a b', "it's", '$(echo x)', '`echo x`', '*', '~', "a\n'\\b", '\u001B[0m', 'ä\u202Ef']
     const line = commandLine('printf', '%s|', false, ...names, undefined)
     expect(visible(line)).toBe(line)

@@ -19,7 +19,7 @@ export interface Visit {
   readonly canLogIn: boolean
   /** Resolves with a Set-Cookie header, or fails with 401. */
   readonly logIn: (user: string, password: string) => Promise<string>
-  /** Returns a Set-Cookie header and the client's principal after the logout. */
+  /** Returns a Set-Cookie header, along with the principal that the client has after it logs out. */
   readonly logOut: () => { readonly cookie: string; readonly principal: string | undefined }
 }
 
@@ -138,7 +138,10 @@ const takesPasswords = ({ listeners }: Peer): boolean =>
 const takesTokens = ({ listeners }: Peer): boolean =>
   listeners.some(({ sasl }) => sasl?.mechanisms.some(({ name }) => name === 'OAUTHBEARER'))
 
-/** If a listener allows access without a login, returns the client certificate's user or the anonymous principal. */
+/**
+ * If a listener allows access without a login, this returns the user from the client certificate, or the anonymous
+ * principal if there is no such user.
+ */
 function withoutLogin({ listeners, arrival }: Peer): Identity | undefined {
   const open = listeners.filter(({ sasl }) => sasl === undefined)
   const listener = open.find(({ name }) => name === arrival.tls?.listener) ?? open[0]

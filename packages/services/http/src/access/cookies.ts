@@ -48,8 +48,8 @@ export class Cookies {
   }
 
   /**
-   * This secret is also used to derive fake salts for unknown users, which unauthenticated clients can see. The input
-   * for a salt starts with "SCRAM", so it cannot collide with the input that is signed here.
+   * This secret is also used to derive fake salts for unknown users, and unauthenticated clients can see those salts.
+   * The input for a salt starts with "SCRAM", so it cannot collide with the input that is signed here.
    */
   #sign(claim: string, version: string): Buffer {
     const secret = scramSecret(this.#ports.metadata.image) ?? this.#ownSecret

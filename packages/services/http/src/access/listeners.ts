@@ -2,7 +2,10 @@ import { isAnyHost } from '@gregor/base'
 import type { SaslSettings } from '@gregor/config'
 import { HttpError } from '../http-error.ts'
 
-/** A Kafka client listener. The HTTP server has no access rules of its own and applies those of these listeners. */
+/**
+ * A listener for Kafka clients. The HTTP server has no access rules of its own. Instead, it applies the rules of the
+ * Kafka listeners.
+ */
 export interface KafkaListener {
   readonly name: string
   /** The IP address that the listener binds to. It may be a wildcard address. */
@@ -53,7 +56,10 @@ function tlsObstacle(listener: KafkaListener, arrival: Arrival): string | undefi
   return `Clients of the listener ${name} use TLS. Use https:// on this port.`
 }
 
-/** Keeps clients from bypassing a listener's bind address or firewall via the admin port, which is often open. */
+/**
+ * The admin port is often left open. This check keeps clients from using that port to bypass a listener's bind address
+ * or firewall.
+ */
 function networkObstacle(listener: KafkaListener, arrival: Arrival): string | undefined {
   if (isFromThisHost(arrival)) return undefined
   const { name, address, sasl } = listener

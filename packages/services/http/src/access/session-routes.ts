@@ -25,7 +25,7 @@ export const sessionRoutes: readonly Route[] = [
     handle: async (request) => {
       const { user, password } = ((await request.json(LOGIN_BYTES_MAX)) ?? {}) as Record<string, unknown>
       if (typeof user !== 'string' || typeof password !== 'string') {
-        throw new HttpError(400, 'A login needs the string fields "user" and "password".')
+        throw new HttpError(400, 'A login request must include the string fields "user" and "password".')
       }
       return sessionResponse(request, principalText('User', user), await visits.get(request)!.logIn(user, password))
     }

@@ -8,7 +8,7 @@ export interface LocalLinkPorts {
   readonly node: Pick<HttpNode, 'clock' | 'scheduler' | 'config'>
   readonly broker: Pick<BrokerInside, 'dispatcher' | 'ownDispatcher' | 'memory'>
   /**
-   * The time until which each client is throttled by a quota. A Kafka client is throttled per connection. An HTTP
+   * For each client, the time at which its quota throttling ends. A Kafka client is throttled per connection. An HTTP
    * client gets a new in-process connection for each request, so these connections have to share the throttle state.
    */
   readonly pauses: Map<string, number>

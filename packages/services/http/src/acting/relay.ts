@@ -29,8 +29,8 @@ const TIMEOUT_MS_BY_DEFAULT = 30_000
 const privateHeaders = new Set(['authorization', 'cookie', 'connection'])
 
 /**
- * Connects to any broker on behalf of a client. Calls the local broker directly and uses gRPC for other brokers. Also
- * serves the streams that other brokers relay to this one.
+ * Connects to any broker on behalf of a client. The relay calls the local broker directly, and it reaches other brokers
+ * over gRPC. It also serves the streams that other brokers relay to this broker.
  */
 export class Relay {
   readonly #options: RelayOptions

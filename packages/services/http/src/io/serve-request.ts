@@ -14,7 +14,7 @@ export interface NodeExchange {
   readonly arrival: Arrival
 }
 
-/** A client that stops reading is disconnected after this long if other requests need the memory that it holds. */
+/** If a client stops reading while it holds memory that other requests need, it is disconnected after this long. */
 const STALLED_MS = 5000
 
 /** Passes a request to the service and sends the response. Never rejects. */
@@ -70,7 +70,10 @@ async function send({ status, headers, body }: HttpResponse, target: Target): Pr
   response.end()
 }
 
-/** Resolves when the connection can take more data or the request ends. Until then, the bytes count as memory use. */
+/**
+ * Resolves when the connection can accept more data or when the request ends. Until then, the bytes count toward memory
+ * usage.
+ */
 async function write(bytes: Buffer, { response, node, signal }: Target): Promise<void> {
   if (response.writableEnded || response.destroyed) return
   let resume!: () => void

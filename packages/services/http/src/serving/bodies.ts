@@ -7,7 +7,10 @@ import { onAbort } from '../waiting.ts'
 export const BODY_BYTES_BY_DEFAULT = 1024 * 1024
 const ARRIVAL_MS = 10_000
 const JSON_LEVELS_MAX = 100
-/** The fraction of request memory for HTTP bodies. The rest is for Kafka requests, even those from HTTP handlers. */
+/**
+ * The fraction of request memory that is set aside for HTTP bodies. The rest is used for Kafka requests, including
+ * those that HTTP handlers send.
+ */
 const SHARE_OF_MEMORY = 1 / 4
 
 export class Bodies {

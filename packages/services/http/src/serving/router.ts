@@ -58,7 +58,7 @@ function wrongMethod(method: string, fitting: readonly Pattern[]): HttpError {
   return new HttpError(405, `This path supports ${allow}, but not ${method}.`, { headers: { allow } })
 }
 
-/** Clients that join a base URL and a path often leave an extra slash at either end. */
+/** When clients join a base URL and a path, they often leave an extra slash at the start or end of the path. */
 function split(path: string): string[] {
   return path.replace(/^\/+/, '').replace(/\/$/, '').split('/')
 }

@@ -46,7 +46,10 @@ export class HttpService {
   readonly #stop = new AbortController()
   readonly #parts = new Parts()
   readonly #inFlight = new Map<Incoming, Promise<unknown>>()
-  /** Each function aborts one running request if its login is no longer valid. */
+  /**
+   * There is one function for each running request. The function aborts the request if the request's login is no longer
+   * valid.
+   */
   readonly #loginChecks = new Set<() => void>()
   readonly #admission: Admission
   readonly #relay: Relay
@@ -169,8 +172,8 @@ export class HttpService {
   }
 
   /**
-   * Until a broker is ready to serve requests, its users and ACLs may be stale. Console requests are still allowed if
-   * authorization and SCRAM are both disabled, so that the console can show the problem.
+   * Until a broker is ready to serve requests, its users and ACLs may be stale. If authorization and SCRAM are both
+   * disabled, requests from the console are allowed anyway, so that the console can show the problem.
    */
   #checkServing(route: Route, { headers }: Incoming): void {
     const { whyNotServing, broker } = this.#options

@@ -52,14 +52,14 @@ test.each([
   [{ ...browser, 'sec-fetch-site': 'none' }, 200],
   [{ 'user-agent': 'Mozilla/5.0 (Windows NT 10.0) PowerShell/7.4' }, 200],
   [{ 'user-agent': 'node', 'accept-language': '*' }, 200]
-])('a GET request that consumes records and has %j returns %d', async (given, expected) => {
+])('a GET request that would consume records and is sent with %j gets status %d', async (given, expected) => {
   const { status } = await serve(routes)
   const headers = { host: '10.0.0.1:9644', ...given }
   const paths = ['/stream?limit=1&gr%6Fup=g', '/next', '/stream?limit=1']
   expect(await Promise.all(paths.map((path) => status(path, { headers })))).toEqual([expected, expected, 200])
 })
 
-test('for any spelling of the path, a change through the console requires headers that an HTML form cannot send', async () => {
+test('a change through the console requires headers that an HTML form cannot send, no matter how the path is spelled', async () => {
   const { status } = await serve(routes)
   expect(await status('/console/api/change', change)).toBe(200)
   expect(await status('//%63onsole/api/change', { json: {} })).toBe(403)

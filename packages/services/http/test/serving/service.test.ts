@@ -30,7 +30,7 @@ test('hides inter-broker routes from clients', async () => {
   expect((await service.node.self.askBroker(1, { method: 'GET', url: '/inner' })).status).toBe(200)
 })
 
-test('a broker that is not ready serves only the console, and refuses even that if the cluster has users or ACLs', async () => {
+test('a broker that is not ready serves only the console, and does not even serve the console if the cluster has users or ACLs', async () => {
   const routes = [route('GET /who'), route('GET /console/api/who')]
   const whyNotServing = () => 'no quorum'
   const open = await serve(routes, { whyNotServing })

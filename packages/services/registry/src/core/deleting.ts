@@ -44,8 +44,8 @@ export function deleteVersion(
 }
 
 /**
- * Returns the versions of other schemas that have this id. They are rewritten after `version`, so that `version` still
- * owns the id after compaction.
+ * Returns the versions of other schemas that have the same id as `version`. They are rewritten after `version`, so that
+ * `version` still owns the id after compaction.
  */
 function versionsSharingId(state: RegistryState, version: Version): Version[] {
   if (state.ownerOfId(version) !== version) return []
@@ -67,7 +67,10 @@ export function purge(state: RegistryState, versions: readonly Version[]): Entry
   return [...highestIdEntries(state, contexts), ...removals]
 }
 
-/** Rewrites the highest-id records if another registry has deleted them, so that compaction does not lose the ids. */
+/**
+ * Rewrites the records that store the highest ids if another registry has deleted those records. Otherwise, compaction
+ * would lose the ids.
+ */
 export function idsToKeep(state: RegistryState): Entry[] {
   const isAtRisk = (context: string, id: number): boolean =>
     state.notedIds.get(context) !== id && state.withId(context, id).length === 0

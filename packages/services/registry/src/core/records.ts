@@ -136,7 +136,7 @@ function readEntry(key: Fields, value: Fields | undefined, timestamp: number): E
 
 function readVersion(value: Fields): Omit<Version, 'subject' | 'version'> {
   const content = { ...readContent(value), schema: required(textIn, value, 'schema') }
-  // Confluent's registry stores the GUID if it cannot be computed from the record.
+  // Confluent's registry stores the GUID explicitly when the GUID cannot be computed from the rest of the record.
   const md5 = Buffer.from(textIn(value, 'md5') ?? '', 'base64')
   const guid = md5.length === 16 ? guidOfBytes(md5) : guidOf(content)
   return { ...content, id: required(integerIn, value, 'id'), guid, deleted: flagIn(value, 'deleted') ?? false }

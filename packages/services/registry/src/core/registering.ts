@@ -42,8 +42,9 @@ export function withSchema(state: RegistryState, proposal: Proposal): Proposal {
 }
 
 /**
- * Computes the metadata and rules of a new version. If the proposal has none, the latest version's are used. They take
- * precedence over the config's defaults, but not over its overrides.
+ * Computes the metadata and rules of a new version. If the proposal does not specify them, they are taken from the
+ * latest version. The metadata and rules take precedence over the defaults in the config, but not over the overrides in
+ * the config.
  */
 export function contractFor(state: RegistryState, proposal: Proposal): Contract {
   const { subject, metadata, ruleSet } = proposal

@@ -28,7 +28,9 @@ export interface Version extends Content {
 
 export interface Draft extends Content {
   readonly id?: number | undefined
-  /** -1 means the next version. If the latest version is identical, it is used instead. */
+  /**
+   * -1 means the next version. However, if the latest version has an identical schema, that version is used instead.
+   */
   readonly version?: number | undefined
 }
 

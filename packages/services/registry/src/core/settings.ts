@@ -49,7 +49,7 @@ export function setMode(
   return { entries: [...purge(state, inTheWay), { type: 'MODE', subject: scope, value: mode }], result: null }
 }
 
-/** With `recursive`, the modes of the context's subjects are deleted too. */
+/** If `recursive` is set, the mode of each subject in the context is deleted too. */
 export function deleteMode(
   state: RegistryState,
   { scope, recursive }: Scoped & { readonly recursive: boolean }

@@ -106,7 +106,10 @@ export class RegistryState {
     return this.#byReference.all(versionKeyText(place))
   }
 
-  /** Deleting an entry takes one tombstone per encoding of its key. Otherwise it would reappear after compaction. */
+  /**
+   * Deleting an entry requires one tombstone for each encoding of its key. Otherwise the entry would reappear after
+   * compaction.
+   */
   recordsOf(entry: Entry): StoreRecord[] {
     const record = recordOf(entry)
     const foreign = record.value === null ? (this.#foreignKeys.get(record.key) ?? []) : []

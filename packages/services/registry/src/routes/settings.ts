@@ -53,7 +53,8 @@ async function getConfig(call: Call, scope: string): Promise<Fields> {
 async function putConfig(call: Call, scope: string): Promise<Fields> {
   const config = readConfig(await call.body())
   if (Object.keys(config).length === 0) throw errors.invalidLevel()
-  // These fields have no effect, so a request is not allowed to enable them. They are still accepted in stored records.
+  // These fields have no effect, so a request is not allowed to enable them. Stored records that contain these fields
+  // are still accepted.
   if (config.validateFields === true || config.validateRules === true) {
     throw errors.notPermitted(
       'This registry checks neither reserved fields nor rules. Omit validateFields and validateRules.'

@@ -138,8 +138,8 @@ export class BrokerLog implements SchemasLog {
   *#recordsIn(bytes: Buffer, from: number, aborted: readonly AbortedTransaction[]): Generator<LoggedRecord> {
     const isAborted = createAbortedFilter(bytes, aborted)
     for (const batch of batchesOf(bytes)) {
-      // Do not skip a corrupt batch. That would lose schemas that another replica still has, and their ids would be
-      // reused.
+      // Do not skip a corrupt batch. Skipping it would lose schemas that another replica still has, and the ids of
+      // those schemas would be reused.
       if (!hasValidCrc(bytes, batch.position)) {
         throw new Unavailable(`its record batch at offset ${batch.baseOffset} does not match its checksum`)
       }

@@ -21,7 +21,10 @@ const emptyCopy = (topicId?: string): Copy => ({ topicId, state: new RegistrySta
 
 const TAIL_WAIT_MS = 2000
 const TAIL_BACKOFF_MS = 250
-/** A local copy that is stale for this long is reloaded, because compaction may have removed unread tombstones. */
+/**
+ * A local copy is reloaded once it has been stale for this long, because compaction may have removed tombstones that
+ * the copy has not read yet.
+ */
 const STALE_AFTER_MS = 600_000
 const RECORDS_PER_YIELD = 100
 const WARNINGS_MAX = 20
@@ -58,8 +61,8 @@ export class StoreReader {
   }
 
   /**
-   * Keeps the local copy up to date in the background. Record validation cannot wait for the copy to catch up, and
-   * neither can requests that arrive during an election.
+   * Keeps the local copy up to date in the background. This is needed because record validation cannot block while the
+   * copy catches up, and neither can requests that arrive during an election.
    */
   async #tail(): Promise<void> {
     this.#isTailing = true

@@ -95,7 +95,7 @@ export class Fields {
   }
 
   /** Reads a time in ISO 8601 format or in epoch milliseconds. */
-  time(name: string, expected = 'a time as in 2026-11-21T12:00:00Z, or milliseconds since 1970'): number | undefined {
+  time(name: string, expected = 'a time such as 2026-11-21T12:00:00Z, or milliseconds since 1970'): number | undefined {
     const text = this.text(name)
     if (text === undefined || this.json(name) instanceof JsonNumber) return this.long(name)
     // In a query string, an unescaped plus sign in the time zone arrives as a space.
@@ -138,7 +138,10 @@ export class Fields {
     return value === undefined ? undefined : new Fields(value, this.#code, this.#prefix + name)
   }
 
-  /** Calls `read` for each item as if it were a field, for example `list('ids', (item, at) => item.integer(at))`. */
+  /**
+   * Calls `read` for each item, treating the item as if it were a field. Example: `list('ids', (item, at) =>
+   * item.integer(at))`.
+   */
   list<Item>(name: string, read: (item: Fields, at: string) => Item | undefined): Item[] | undefined {
     const items = this.json(name)
     if (items === undefined) return undefined

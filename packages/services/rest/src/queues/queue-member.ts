@@ -13,7 +13,10 @@ const FETCH_BYTES_MAX = 1 << 20
 const ROUND_MS_MAX = 250
 /** A member leaves the group after this long without requests or locks, so that the group can be reset or deleted. */
 const IDLE_MS_MAX = 5000
-/** How long a partition may be unavailable before an empty `take` request fails. New groups need time to start. */
+/**
+ * How long a partition may be unavailable before a `take` request that finds no records fails with an error. This grace
+ * period gives new groups time to start.
+ */
 const UNAVAILABLE_MS_MAX = 5000
 const IDLE_CHECK_MS = 1000
 
@@ -36,8 +39,8 @@ export interface MemberOptions {
 
 /**
  * A share group member that serves any number of HTTP workers. It acquires only as many records as the workers are
- * waiting for. While subscribed, it takes partition assignments away from other members. It therefore unsubscribes as
- * soon as it knows that the share state of every partition is initialized.
+ * waiting for. As long as this member is subscribed, it takes partition assignments away from other members. To avoid
+ * that, it unsubscribes as soon as it knows that the share state of every partition has been initialized.
  */
 export class QueueMember {
   readonly #options: MemberOptions
@@ -105,7 +108,10 @@ export class QueueMember {
     this.#busyAtMs = this.#nowMs
   }
 
-  /** Requests never time out during a fetch round, because that would waste a delivery attempt of their records. */
+  /**
+   * Requests never time out during a fetch round, because the records fetched for them would use up a delivery attempt
+   * for nothing.
+   */
   async #round(takers: readonly Taker[]): Promise<void> {
     const wanted = takers.reduce((sum, { recordsMax }) => sum + recordsMax, 0)
     const leftMs = this.#obstacle === undefined ? Math.min(...takers.map(({ endMs }) => endMs)) - this.#nowMs : Infinity

@@ -8,7 +8,7 @@ import { QueueMember } from './queue-member.ts'
 import { MEMBER_KEY_BYTES } from './receipts.ts'
 import { shareConfigOf } from './share-config.ts'
 
-/** In a group with key ordering, how long an acknowledgement waits for a partition to get a new leader. */
+/** How long an acknowledgement waits for a partition to get a new leader. This applies to groups with key ordering. */
 const NEW_LEADER_WAIT_MS = 3000
 
 const MEMBERS_MAX = 200
@@ -66,7 +66,10 @@ class QueueMembers {
     await Promise.all(Array.from(this.#byKey.values(), ({ close }) => close()))
   }
 
-  /** Returns this broker's share of a limit. Half is left for Kafka clients. The rest is divided among the brokers. */
+  /**
+   * Returns this broker's share of a limit. Half of the limit is left for Kafka clients, and the other half is divided
+   * among the brokers.
+   */
   #partOf(limit: number): number {
     return Math.max(1, Math.floor(limit / 2 / this.#node.metadata.image.brokers.size))
   }

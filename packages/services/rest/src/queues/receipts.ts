@@ -3,7 +3,10 @@ import type { HttpError } from '@gregor/http'
 import { errors } from '../errors.ts'
 import { documentsOf } from '../input/documents.ts'
 
-/** Identifies one delivery of a record. It need not be secret, because only the group member's owner can use it. */
+/**
+ * Identifies one delivery of a record. A receipt does not have to be kept secret, because only the user who owns the
+ * group member can use it.
+ */
 export interface Receipt {
   readonly broker: number
   /** The member key: `MEMBER_KEY_BYTES` random bytes in hex. */
@@ -26,7 +29,10 @@ export function receiptText({ broker, member, lock }: Receipt): string {
   return bytes.toString('base64url')
 }
 
-/** Returns the distinct receipts in a body, which contains plain receipts or the JSON lines of a `take` response. */
+/**
+ * Returns the distinct receipts in a body. The body contains either plain receipts or the JSON lines from a `take`
+ * response.
+ */
 export async function receiptsIn(body: Buffer): Promise<Receipt[]> {
   const texts = new Set<unknown>()
   for await (const text of textsIn(body))

@@ -17,7 +17,7 @@ export const queueRoutes: readonly Route[] = [
   {
     method: 'POST',
     path: '/v1/queues/{group}/take',
-    doc: 'Waits for records of a share group and locks them. Returns a receipt with each record.',
+    doc: 'Waits until records are available to a share group, and then locks those records. Each record is returned with a receipt.',
     permission,
     handle: take
   },

@@ -38,7 +38,10 @@ export async function take(request: HttpRequest): Promise<HttpResponse> {
   return lines === '' || signal.aborted ? noContent : content('application/x-ndjson', lines)
 }
 
-/** Authorize every HTTP request, because the member's Kafka requests always carry its first worker's address. */
+/**
+ * Authorizes every HTTP request. This is necessary because the member's Kafka requests always carry the address of the
+ * member's first worker.
+ */
 export function requirePermissions({ caller }: HttpRequest, queue: Pick<Membership, 'group' | 'topics'>): void {
   caller.require(permissions.group.read, queue.group)
   for (const topic of queue.topics) caller.require(permissions.topic.read, topic)

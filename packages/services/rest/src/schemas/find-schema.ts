@@ -5,7 +5,10 @@ import { errors, faultCodes, RestCode, restError } from '../errors.ts'
 
 export const subjectStrategies = ['TOPIC_NAME', 'RECORD_NAME', 'TOPIC_RECORD_NAME'] as const
 
-/** Selects a schema by `id`, `text` or `version`, in that order. Text gets registered. The default is the latest. */
+/**
+ * Selects a schema by `id`, `text` or `version`, in that order of precedence. A schema that is given as `text` is
+ * registered. By default, the latest version is used.
+ */
 export interface SchemaChoice {
   readonly field: 'key' | 'value'
   readonly type?: SchemaType | undefined

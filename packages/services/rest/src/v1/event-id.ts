@@ -3,7 +3,10 @@ import { errors } from '../errors.ts'
 /** The next offset to read, by partition. */
 export type Offsets = ReadonlyMap<number, number>
 
-/** A stream's position, such as `0:12,1:7`. With a group, the suffix `@member.group` lets any broker commit it. */
+/**
+ * The position of a stream, such as `0:12,1:7`. If the stream belongs to a group, the id has the suffix
+ * `@member.group`, which allows any broker to commit the position.
+ */
 export interface EventId {
   readonly offsets: Offsets
   readonly member?: { readonly id: string; readonly group: string } | undefined

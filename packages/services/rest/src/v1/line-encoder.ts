@@ -76,7 +76,10 @@ export class LineEncoder {
     return records.map((record) => (encoded.has(record) ? { ...record, [field]: encoded.get(record) } : record))
   }
 
-  /** Finds the records whose original bytes still decode to the JSON in their line. Edited lines must be re-encoded. */
+  /**
+   * Finds the records whose JSON was not edited, meaning that the original bytes decode to the same JSON as in the
+   * input line. Edited lines must be re-encoded.
+   */
   async #unchanged(records: readonly LineRecord[], field: Field, encoder: Encoder): Promise<LineRecord[]> {
     if (encoder.ruleProblem !== undefined) return []
     const topic = this.#request.param('topic')

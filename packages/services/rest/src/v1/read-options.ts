@@ -44,7 +44,8 @@ function fromOf(query: Fields): ReadOptions['from'] {
   if (isEventId(from)) return parseEventId(from, '"from"').offsets
   const expected = 'earliest, latest, a time as in 2026-11-21T12:00:00Z, or offsets as in 0:12,1:7'
   const time = query.time('from', expected)!
-  // Reject a number that looks like an offset. As a time, it would fall in 1970 and select the start of the log.
+  // Reject a number that looks like an offset. If it were interpreted as a timestamp, it would fall in 1970 and select
+  // the start of the log.
   if (/^\d+$/.test(from) && time > 0 && time < EARLIEST_PLAUSIBLE_MS)
     throw query.wrong('from', `${expected}. For offset ${time} of partition 0, send 0:${time}`)
   return time

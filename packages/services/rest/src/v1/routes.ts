@@ -22,7 +22,7 @@ export const v1Routes: readonly Route[] = [
   {
     method: 'POST',
     path: '/v1/topics/{topic}/commit',
-    doc: "Commits the consumer group's offsets, which are taken from an event id.",
+    doc: 'Takes the offsets from an event id and commits them for the consumer group.',
     permission: 'Read on the topic and the group',
     handle: commitEvent
   }

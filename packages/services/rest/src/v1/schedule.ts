@@ -20,7 +20,10 @@ export function scheduleHeaders(query: Fields, nowMs: number): { key: string; va
   return Object.entries(times).flatMap(([key, ms]) => (ms === undefined ? [] : { key, value: headerValueOf(ms) }))
 }
 
-/** Rejects a record that retention would delete before delivery, provided the caller may read the topic's configs. */
+/**
+ * Rejects a record if retention would delete it before it is delivered. This check is skipped if the caller is not
+ * allowed to read the topic's configs.
+ */
 export async function checkDelay({ caller, node, param, session }: HttpRequest, query: Fields): Promise<void> {
   const nowMs = node.clock.wallMs()
   const dueMs = timeOf(query, 'deliver-at', nowMs)

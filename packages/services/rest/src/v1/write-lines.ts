@@ -34,7 +34,10 @@ interface Block {
   readonly bytes: number
 }
 
-/** Produces the lines of an unbounded body as they arrive. On error, the response lists the unwritten lines. */
+/**
+ * Produces the lines of an unbounded request body to the topic as they arrive. If an error occurs, the response lists
+ * the lines that were not written.
+ */
 export async function writeLines(request: HttpRequest, writing: LineWriting): Promise<HttpResponse> {
   if (Number(request.headers['content-length'] ?? Infinity) >= UPLOAD_BYTES_MIN) countUpload(request)
   const tally = new Tally()

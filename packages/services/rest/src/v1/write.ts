@@ -53,7 +53,7 @@ function commonFields(request: HttpRequest, query: Fields): Omit<OutgoingRecord,
   const key = request.query.get('key')
   const headers = request.query.getAll('header').map((header) => {
     const colon = header.indexOf(':')
-    if (colon < 0) throw query.wrong('header', 'a name and a value, as in header=source:web')
+    if (colon < 0) throw query.wrong('header', 'a name and a value, such as header=source:web')
     return { key: header.slice(0, colon), value: Buffer.from(header.slice(colon + 1)) }
   })
   return {

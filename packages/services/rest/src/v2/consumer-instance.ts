@@ -193,7 +193,8 @@ export class ConsumerInstance {
   }
 
   /**
-   * Handles a rebalance between reads, so that new members do not have to wait. The next read retries a failed attempt.
+   * Handles a rebalance that happens between reads, so that new members do not have to wait. If this attempt fails, the
+   * next read tries again.
    */
   #syncWhileIdle(): void {
     this.exclusively(async () => (this.#isProcessing ? undefined : this.#subscription?.sync())).catch(this.#logFailure)

@@ -41,7 +41,7 @@ const pathOf = ({ param }: HttpRequest, name: string): string =>
 export const presenceRoute: Route = {
   method: 'GET',
   path: `${instancePath}/presence`,
-  doc: 'Tells another broker whether this broker hosts a consumer instance.',
+  doc: 'Lets another broker check whether this broker hosts a given consumer instance.',
   permission: 'none',
   access: 'brokers',
   handle: (request) => json(request.node.part(instances).has(keyOf(request)))

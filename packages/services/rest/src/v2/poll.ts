@@ -15,11 +15,15 @@ export interface PollOptions {
   readonly format: Format
   /** The default if the request has no timeout. */
   readonly timeoutMs: number
-  /** The response is delayed until the total size of the keys and values reaches this limit or the timeout expires. */
+  /**
+   * The response is delayed until either the total size of the keys and values reaches this limit, or the timeout
+   * expires.
+   */
   readonly bytesMin: number
   readonly signal: AbortSignal
   /**
-   * Called before each poll as long as the response is still empty. The assignment can change only during this call.
+   * Called before each poll while the response is still empty. This call is the only point at which the assignment can
+   * change.
    */
   readonly prepare?: () => Promise<void> | undefined
 }
@@ -51,8 +55,9 @@ export async function poll(request: HttpRequest, consumer: HttpConsumer, options
 }
 
 /**
- * Polls a consumer that has a single partition. Clients treat an empty response as the end of the partition, so this
- * keeps waiting after the timeout if the position is still before `endOf`.
+ * Polls a consumer that has a single partition. Clients take an empty response to mean that they have reached the end
+ * of the partition. This function therefore keeps waiting after the timeout if the consumer has not reached the offset
+ * that `endOf` returns.
  */
 export async function pollPartition(
   request: HttpRequest,

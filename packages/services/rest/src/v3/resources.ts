@@ -71,7 +71,10 @@ interface Collection<Item> {
   /** The description on the reference page, for example 'the partitions of a topic'. */
   readonly what: string
   readonly permission: string
-  /** The path of an item relative to the list, and a mapping from path parameters to the item's fields. */
+  /**
+   * Describes how to address a single item. `path` is relative to the path of the list, and `keys` maps each path
+   * parameter to a field of the item.
+   */
   readonly item: {
     readonly path: string
     readonly keys: Readonly<Record<string, keyof Item>>

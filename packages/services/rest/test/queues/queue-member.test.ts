@@ -109,7 +109,7 @@ test('returns an error instead of an empty response while a partition is unavail
   expect(waiting.got).toMatchObject({ status: 503, message: expect.stringContaining('jobs-1: no state') })
 })
 
-test('stays in the group for 5 s after the last worker stops waiting for or holding a record', async () => {
+test('stays in the group for 5 s once no worker is waiting for a record or holding one', async () => {
   const { time, consumer, member, worker, deliver } = story()
   await worker(1, 60_000)
   time.advance(30_000)

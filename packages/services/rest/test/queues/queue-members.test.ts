@@ -20,7 +20,7 @@ function broker() {
   return { time, members, of }
 }
 
-test("one user's workers share a member that other users cannot see", () => {
+test('workers that belong to the same user share one member, and other users cannot see that member', () => {
   const { members, of } = broker()
   const alice = of('alice', 'a')
   expect(of('alice', 'a')).toBe(alice)
@@ -30,7 +30,7 @@ test("one user's workers share a member that other users cannot see", () => {
   expect(members.find(alice.key, { principal: 'alice', group: 'b' })).toBeUndefined()
 })
 
-test("reserves half of a group's member slots and half of the share sessions for Kafka clients", () => {
+test("reserves capacity for Kafka clients: half of a group's member slots and half of the share sessions", () => {
   const { time, of } = broker()
   of('alice', 'a')
   of('alice', 'a', ['jobs', 'more'])

@@ -90,7 +90,7 @@ test('an unresponsive leader does not delay the consumer, and the next fetch wai
   expect(fetches).toHaveLength(2)
 })
 
-test('refetches records that have been buffered for more than a second, so that deleted values are not delivered', async () => {
+test('refetches records that have been buffered for more than a second, so that it does not deliver values that have been deleted', async () => {
   const record = { value: Buffer.from('secret') }
   const { consumer, fetches, take, time, signal } = reading(record)
   await take(1)
@@ -140,7 +140,7 @@ function withStorageErrors(fails: (elapsedMs: number, offset: number) => boolean
   return { consumer, read, elapsedMs }
 }
 
-test('fails after 15 s of storage errors, even if the timeout is shorter, and recovers after a seek', async () => {
+test('a read fails after 15 s of storage errors, even if its timeout is shorter, and the consumer recovers after a seek', async () => {
   const { consumer, read, elapsedMs } = withStorageErrors((_, offset) => offset === 0)
   const failure = { status: 500, code: 50002, message: expect.stringMatching(/offset 0 .*`gregor why t-0`/) }
   await expect(read()).rejects.toMatchObject(failure)

@@ -63,7 +63,7 @@ export const shareGroupKeys = configKeys({
   'share.partition.max.record.locks': limited(
     'partition.max.record.locks',
     2000,
-    'The maximum number of records in a partition that can be locked by members at the same time.'
+    'The maximum number of records per partition that members can have locked at the same time.'
   ),
   'share.renew.acknowledge.enable': booleanKey({
     defaultValue: true,
@@ -106,7 +106,7 @@ export const shareGroupKeys = configKeys({
   'errors.deadletterqueue.topic.name': stringKey({
     defaultValue: '',
     form: { pattern: /^(?!__)[\w.-]{0,249}$/, words: 'the name of a topic that does not start with __' },
-    doc: 'The dead-letter topic (KIP-1191). It receives records that were rejected, expired or reached the delivery limit. The topic must have errors.deadletterqueue.group.enable=true. If no topic is set, such records are dropped.'
+    doc: 'The dead-letter topic (KIP-1191). It receives records that were rejected, that expired, or that reached the delivery limit. The topic must have errors.deadletterqueue.group.enable=true. If no topic is set, such records are dropped.'
   }),
   'errors.deadletterqueue.copy.record.enable': booleanKey({
     defaultValue: false,

@@ -169,7 +169,7 @@ export const topicKeys = configKeys({
     doc: 'The approximate number of log bytes between two index entries.'
   }),
   'leader.replication.throttled.replicas': throttledReplicas(
-    'The leader replicas to which leader.replication.throttled.rate applies when they send records to out-of-sync followers'
+    'The leader replicas that are subject to leader.replication.throttled.rate when they send records to out-of-sync followers'
   ),
   'max.compaction.lag.ms': longKey({
     defaultValue: LONG_MAX,

@@ -93,7 +93,10 @@ function tokensOf(text: string): Token[] {
 
 const escapes: Readonly<Record<string, string>> = { a: '\u0007', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' }
 
-/** Follows Java's StreamTokenizer: an escape is a control letter, an octal number or a literal character. */
+/**
+ * As in Java's StreamTokenizer, a backslash is followed by a letter that stands for a control character, by an octal
+ * number, or by a literal character.
+ */
 function unescape(text: string): string {
   return text.replaceAll(/\\(?:([0-3]?[0-7]{1,2})|([^]))/g, (_, octal: string | undefined, char: string) =>
     octal === undefined ? (escapes[char] ?? char) : String.fromCodePoint(Number.parseInt(octal, 8))

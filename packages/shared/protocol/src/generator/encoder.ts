@@ -125,7 +125,10 @@ function encodeElement(plan: MessagePlan, struct: PlannedStruct, field: PlannedF
   return text.includes('\n') ? `{\n${indent(text)}\n}` : text
 }
 
-/** Selects the statement for the compact or the classic encoding. If possible, this happens at code generation time. */
+/**
+ * Chooses between the statement for the compact encoding and the statement for the classic encoding. If possible, the
+ * choice is made at code generation time.
+ */
 function pick(plan: MessagePlan, struct: PlannedStruct, field: PlannedField, compact: string, plain: string): string {
   const ofStruct = flexibility(plan.flexibleFrom, struct.reach)
   const settled = ofStruct === 'sometimes' ? flexibility(plan.flexibleFrom, field.presence) : ofStruct

@@ -49,7 +49,8 @@ interface RecordsSummary {
 /** Builds a batch that is ready to append. Used for the broker's own records, and by tools and tests. */
 export function buildRecordBatch({ records, ...options }: NewBatch): Buffer {
   invariant(records.length > 0, 'a record batch must have at least one record')
-  // Record timestamps are encoded relative to this value. A delete horizon replaces it.
+  // Record timestamps are encoded relative to this value. If the batch has a delete horizon, the horizon is used as the
+  // base timestamp.
   const baseTimestamp = options.deleteHorizon ?? records[0]!.timestamp
   return finishBatch(encodeRecords(records, baseTimestamp), {
     ...options,

@@ -8,7 +8,7 @@ import { skimRecord } from './skim-record.ts'
 import type { RecordsFault } from './validate.ts'
 import { putVarint, readVarint, readVarlong, varintBytes } from './varint.ts'
 
-/** The properties of the records that determine whether their batch must be rewritten. */
+/** The record properties that determine whether a batch must be rewritten. */
 export interface RecordsSummary {
   readonly maxTimestamp: number
   /** Whether the offsets count up from the base offset without gaps, which is how producers send them. */

@@ -1,9 +1,15 @@
-/** The client id prefix of group members that represent HTTP workers. A worker can outlive the member's session. */
+/**
+ * The client id prefix of the group members that represent HTTP workers. A worker can outlive the session of the member
+ * that represents it.
+ */
 export const HTTP_MEMBER_CLIENT_PREFIX = 'http-via-broker-'
 
 /** The maximum length of a time header. Its value is either milliseconds or an ISO 8601 time with a time zone. */
 const TIME_BYTES_MAX = 40
-/** Timestamps in this range are rejected as probable seconds (years 2001 to 5138). In ms, they would predate 1974. */
+/**
+ * Timestamps in this range are rejected because they are probably in seconds. Read as seconds, they fall in the years
+ * 2001 to 5138. Read as milliseconds, they would predate 1974.
+ */
 const SECONDS = { min: 1e9, max: 1e11 }
 
 /** Parses a `deliver-at` or `expires-at` header into milliseconds since 1970. Returns NaN if it is invalid. */

@@ -29,7 +29,7 @@ export interface ClientFinal {
   readonly header: string
   readonly nonce: string
   readonly proof: Buffer
-  /** The message without the proof. The client and the server both sign this text. */
+  /** The message without the proof. Both the client and the server sign this text. */
   readonly withoutProof: string
 }
 

@@ -45,7 +45,7 @@ describe.each(codecs.filter(([, codec]) => codec !== CompressionCodec.NONE))('un
     }
   }
 
-  test('either decompresses or throws a ProtocolError if it is truncated at any byte', () => {
+  test('if the input is truncated at any byte, decompression either succeeds or throws a ProtocolError', () => {
     const whole = compress(codec, Buffer.from('some text, some text, some more text'.repeat(30)))
     for (let length = 0; length < whole.length; length++) attempt(whole.subarray(0, length))
   })
@@ -61,7 +61,7 @@ describe.each(codecs.filter(([, codec]) => codec !== CompressionCodec.NONE))('un
     fc.assert(property, { numRuns: 300 })
   })
 
-  test('either decompresses or throws a ProtocolError if it is random', () => {
+  test('if the input is random, decompression either succeeds or throws a ProtocolError', () => {
     fc.assert(fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) => attempt(Buffer.from(bytes))))
   })
 })

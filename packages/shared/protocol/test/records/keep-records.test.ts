@@ -59,7 +59,7 @@ describe('the records that are kept when a batch is filtered', () => {
     expect([hasDeleteHorizon(attributes), baseTimestamp]).toEqual([true, horizon])
   })
 
-  test('keep their append time', () => {
+  test('retain their log append time', () => {
     const logAppendTime = 1_800_000_000_000
     const { left } = keep([4], { logAppendTime })
     expect([...recordsOf(left, { decompressedBytesMax: bytesMax })]).toMatchObject([{ timestamp: logAppendTime }])

@@ -96,7 +96,7 @@ describe('records', () => {
     expect(prepared(batch, { needsKeys: true }).equals(batch)).toBe(true)
   })
 
-  test('an out-of-range timestamp takes precedence over a missing key in the error', () => {
+  test('if there is both an out-of-range timestamp and a missing key, the error reports the timestamp', () => {
     const timestamps = { nowMs, beforeMaxMs: 1000, afterMaxMs: 2000 }
     const times = [0, -1000, -1001, 2000, 2001].map((ms) => record('a', nowMs + ms))
     const batch = build({ records: [...times, record('none', -1), record(null)] })
@@ -191,7 +191,7 @@ test.each(codecs.filter(([, codec]) => codec !== CompressionCodec.NONE))(
   }
 )
 
-test('decompressing invalid data causes a non-retriable error', () => {
+test('an attempt to decompress invalid data fails with a non-retriable error', () => {
   const batch = build({})
   batch.writeInt16BE(CompressionCodec.LZ4, BATCH.ATTRIBUTES)
   expect(refused(withCrc(batch), {}).code).toBe(ErrorCode.INVALID_RECORD)

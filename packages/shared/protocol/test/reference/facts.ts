@@ -4,8 +4,8 @@ import { intersect, parseVersions, type VersionRange, type Versions } from '../.
 import type { ReferenceField, ReferenceMessage } from './reference.ts'
 
 /**
- * The field properties on which the two schemas must agree. Each schema is converted to this form for comparison.
- * Version ranges such as '3-7' are clipped to the message's versions, because versions outside that range do not
+ * The field properties that must match between the two schemas. Each schema is converted to this form for comparison.
+ * Version ranges such as '3-7' are clipped to the versions that the message supports, because other versions do not
  * matter.
  */
 export interface FieldFacts {

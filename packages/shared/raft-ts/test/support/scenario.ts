@@ -170,7 +170,7 @@ export class Scenario {
     return ready === undefined ? ['nothing'] : printReady(member.id, ready)
   }
 
-  /** Removes the selected messages from the network, or copies them. */
+  /** Returns the selected messages. They are either removed from the network or copied. */
   private choose({ words, options }: Command): SimCluster['network'] {
     const { network } = this.cluster
     const chosen = network.filter(

@@ -132,7 +132,10 @@ export class SimCluster {
     this.act(member, () => undefined)
   }
 
-  /** Destroys a member's disk. Does nothing if another disk is already lost or if the group still needs this disk. */
+  /**
+   * Destroys a member's disk. Does nothing if another disk is already lost, or if the group still needs this member's
+   * disk.
+   */
   loseDisk(member: SimNode): void {
     if (this.replacement !== undefined || !canSpareDisk(this.members, member.id)) return
     this.crash(member, { writesKept: 0, commitKept: false })

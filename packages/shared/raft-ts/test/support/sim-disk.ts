@@ -16,8 +16,8 @@ function firstState(confState: ConfState): { readonly hardState: HardState; read
 }
 
 /**
- * The part of a member's state that survives a crash. The state consists of complete Readies, in order. A commit index
- * that was not synced may be lost.
+ * The part of a member's state that survives a crash. Each Ready is stored either in full or not at all, and Readies
+ * are stored in order. A commit index that was not synced may be lost.
  */
 export class SimDisk {
   hardState: HardState
@@ -91,7 +91,10 @@ export class SimDisk {
     return index <= this.snapshot.index || this.entries.some((entry) => entry.index === index && entry.term === term)
   }
 
-  /** Whether the entry is on this disk or was on a lost disk. Either way, the member's acknowledgement was valid. */
+  /**
+   * Whether the entry is on this disk, or was on an earlier disk that has been lost. Either way, the member's
+   * acknowledgement was valid.
+   */
   held(entry: { readonly index: number; readonly term: number }): boolean {
     return this.holds(entry) || this.lost?.held(entry) === true
   }

@@ -20,7 +20,7 @@ interface Amount {
   readonly scale: number
 }
 
-/** Limits the work per number. PostgreSQL has the same maximum precision. */
+/** Limits how much work it takes to process a single number. PostgreSQL has the same maximum precision. */
 const DIGITS_MAX = 1000
 const BYTES_MAX = 512
 /** The number of digits that are preserved when a JSON parser uses doubles. */
@@ -40,7 +40,10 @@ export function decimalOf(type: AvroType): DecimalType | undefined {
   return isValid ? { precision: Math.min(precision, DIGITS_MAX), scale, size } : undefined
 }
 
-/** Prints a JSON number, or a string if parsers might round it. Returns undefined if the bytes are not a decimal. */
+/**
+ * Prints the decimal as a JSON number, or as a string if parsers might round the number. Returns undefined if the bytes
+ * are not a valid decimal.
+ */
 export function printDecimal(type: DecimalType, bytes: Buffer): string | undefined {
   const amount = amountOf(type, bytes)
   if (amount === undefined) return undefined
@@ -79,8 +82,8 @@ const typedForms = [
 
 /** Whether the string is more likely to be a number than raw bytes. */
 function looksTyped(text: string, isStandardJson: boolean): boolean {
-  // In Avro's JSON encoding, the bytes of common amounts look like one or two digits. For example, 0.50 is encoded as
-  // "2" and 123.45 as "09".
+  // In Avro's JSON encoding, the bytes of a typical amount can look like a number with one or two digits. For example,
+  // 0.50 is encoded as "2", and 123.45 is encoded as "09".
   if (isStandardJson ? text.length <= 2 : /^0\d$/.test(text)) return false
   return typedForms.some((form) => form.test(text))
 }

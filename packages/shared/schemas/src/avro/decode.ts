@@ -22,7 +22,10 @@ class Decoder {
   readonly #input: ByteReader
   readonly #wrapsUnions: boolean
   readonly #isExact: boolean
-  /** Nested unions recheck the same text at each level. Once this budget is used up, unions are always wrapped. */
+  /**
+   * With nested unions, the same text is checked again at each level. This budget limits that work. Once it is used up,
+   * unions are always wrapped.
+   */
   #checkedLengthLeft = JSON_LENGTH_MAX
   readonly #characters = new Budget(JSON_LENGTH_MAX, TOO_MUCH_JSON)
 

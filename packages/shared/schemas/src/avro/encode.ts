@@ -21,12 +21,16 @@ import { type AvroType, DEPTH_MAX, nameOf, type RecordType, type UnionType } fro
 const NOT_FINITE: readonly Json[] = ['NaN', 'Infinity', '-Infinity']
 const TOO_MANY_STEPS = 'The data is too large once defaults are filled in, or matches too many union branches.'
 
-/** The reason why a value does not match. Unions cause many mismatches, so they are formatted lazily and not thrown. */
+/**
+ * The reason why a value does not match. Unions cause many mismatches, so a mismatch is not thrown and its message is
+ * formatted lazily.
+ */
 interface Mismatch {
   readonly path: readonly (string | number)[]
   readonly reason: () => string
   /**
-   * Set if the value has the correct JSON type. In that case, the reason is more helpful than a list of expected types.
+   * Set if the value has the correct JSON type. In that case, `reason` is more helpful than a list of the expected
+   * types.
    */
   readonly isSpecific?: true
 }

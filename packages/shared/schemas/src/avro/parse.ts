@@ -144,7 +144,7 @@ function optionalText(json: JsonObject, key: string): string | undefined {
 }
 
 const requiredText = (json: JsonObject, key: string): string =>
-  optionalText(json, key) ?? invalid(`${excerpt(json)} needs "${key}" as a string.`)
+  optionalText(json, key) ?? invalid(`${excerpt(json)} must have a string value for "${key}".`)
 
 function texts(json: JsonObject, key: string): readonly string[] | undefined {
   const value = json.get(key)

@@ -86,9 +86,9 @@ export class BoundedWorker<Task extends Serializable> {
 
   async #start(signal: AbortSignal): Promise<ChildProcess> {
     const worker = fork(fileURLToPath(this.#entry), {
-      // Run single-threaded. On Linux, a lowered priority applies to only one thread, so V8's helper threads would
-      // compete with the broker. Disable fast API calls, which can abort Node 26 (see avoid-node-abort.ts in
-      // packages/apps/server).
+      // Run single-threaded. On Linux, lowering the priority affects only one thread, so V8's helper threads would
+      // compete with the broker. Also disable fast API calls, which can cause Node 26 to abort (see avoid-node-abort.ts
+      // in packages/apps/server).
       execArgv: [`--max-old-space-size=${this.#limits.heapMb}`, '--single-threaded', '--no-turbo-fast-api-calls'],
       serialization: 'advanced',
       stdio: 'ignore'

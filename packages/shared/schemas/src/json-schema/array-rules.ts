@@ -16,7 +16,7 @@ export function readArray(reader: Shape, written: Written, walk: Walk): Finding[
 
 function readItems(reader: Shape, { shapes }: Written, walk: Walk): Finding[] {
   const itemAt = (shape: Shape, index: number) => shape.prefixItems?.[index] ?? shape.items
-  // The first index past the end of the longest tuple represents all later indexes.
+  // One index beyond the end of the longest tuple is also checked. It stands in for all later indexes.
   const last = [reader, ...shapes].reduce((longest, shape) => Math.max(longest, shape.prefixItems?.length ?? 0), 0)
   const findings: Finding[] = []
   for (let index = 0; index <= last; index++) {

@@ -79,7 +79,10 @@ class Inclusion {
     )
   }
 
-  /** Most schema versions keep their branches in the same order, in which case not every pair has to be compared. */
+  /**
+   * The order of the branches usually stays the same between schema versions. In that case, there is no need to compare
+   * every pair of branches.
+   */
   #matchesInOrder(branches: readonly Shape[], { choice }: Shape): boolean {
     if (choice === undefined || choice.branches.length > branches.length) return false
     return choice.branches.every((branch, index) => this.walk.read(branches[index]!, [branch]).length === 0)
@@ -104,7 +107,10 @@ function casesByChoice(writers: readonly Shape[]): Shape[][] | undefined {
   )
 }
 
-/** Splits the writer schema into one case per allowed kind or, if that is not possible, one per allowed value. */
+/**
+ * Splits the writer schema into one case for each allowed kind. If that is not possible, splits it into one case for
+ * each allowed value.
+ */
 function casesByValue({ shapes, kinds, values }: Written): Shape[][] | undefined {
   if (kinds.length > 1) return kinds.map((kind) => [...shapes, shapesOfKinds.get(kind)!])
   if (values === undefined || values.size === 1) return undefined

@@ -50,7 +50,10 @@ export interface Shape extends Partial<Record<LimitKeyword, JsonNumber>>, Partia
   dependentSchemas?: ReadonlyMap<string, Shape>
   ref?: Shape
   allOf?: readonly Shape[]
-  /** A shape that has a choice has no other keywords. It is added to the `allOf` of the declaring shape. */
+  /**
+   * If `choice` is set, this shape has no other keywords. Such a shape is added to the `allOf` of the shape that
+   * declares the choice.
+   */
   choice?: { readonly keyword: 'anyOf' | 'oneOf'; readonly branches: readonly Shape[] }
 }
 

@@ -37,7 +37,7 @@ export function parseJsonSchema({ text, references }: SchemaSource, strict: bool
   return { json, root: new Parser(new Documents(json, references), strict).parse(json) }
 }
 
-/** Malformed keywords are ignored in schemas that are already stored. */
+/** If a schema is already stored, any malformed keywords in it are ignored. */
 class Parser {
   readonly #documents: Documents
   readonly #strict: boolean

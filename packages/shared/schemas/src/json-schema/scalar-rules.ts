@@ -25,7 +25,7 @@ const bounds: readonly Bound[] = [
   { kinds: ['object'], sign: 1, inclusive: 'maxProperties' }
 ]
 
-/** The kinds that have only a few possible values, mapped to the keys of those values. */
+/** Maps each kind that has only a few possible values to the keys of those values. */
 const fewValues: Partial<Record<Kind, readonly string[]>> = { null: ['null'], boolean: ['true', 'false'] }
 
 export function readKinds(reader: Shape, written: Written, walk: Walk): Finding[] {
@@ -105,7 +105,10 @@ export function readPattern(reader: Shape, written: Written, walk: Walk): Findin
   return [stricter(changeOf('pattern', written, 'CHANGED'), reader, `requires the pattern ${excerpt(pattern)}`, walk)]
 }
 
-/** Returns true if the writer enumerates all its values of these kinds, and every value passes `test`. */
+/**
+ * Returns true if the writer's schema enumerates all the values that it allows for the `tested` kinds, and each of
+ * those values passes `test`.
+ */
 function holdsForAll({ kinds, values }: Written, tested: readonly Kind[], test: (value: Json) => boolean): boolean {
   if (values === undefined) return !kinds.some((kind) => tested.includes(kind))
   return [...values.values()].every((value) => !tested.includes(kindOf(value)) || test(value))

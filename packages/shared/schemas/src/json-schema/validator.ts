@@ -31,7 +31,10 @@ export function compileValidator(root: Shape): (json: Json) => void {
   }
 }
 
-/** Converts the schema to one draft 2020-12 document, so that ajv and the compatibility check read it the same way. */
+/**
+ * Converts the schema to a single JSON Schema document (draft 2020-12), so that ajv and the compatibility check
+ * interpret the schema the same way.
+ */
 function toDraft2020(root: Shape): object {
   const targets = new Map([[root, 0]])
   const refer = (target: Shape): string => {

@@ -5,7 +5,7 @@ import { type Kind, kindOf, kinds, type Shape } from './model.ts'
 /** Describes the values that the writer can produce. Every such value matches all the shapes. */
 export interface Written {
   readonly shapes: readonly Shape[]
-  /** Empty if the writer's schema matches no values. */
+  /** Empty if no value is valid under the writer's schema. */
   readonly kinds: readonly Kind[]
   /** All possible values, if an `enum` lists them. */
   readonly values: ReadonlyMap<string, Json> | undefined

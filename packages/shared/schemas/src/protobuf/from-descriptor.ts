@@ -161,8 +161,8 @@ function withGroups<Owner extends ProtoFile | Message>(scope: Owner): Owner {
 }
 
 /**
- * Converts map entry messages to `map<…>` fields. An entry message is kept if another message follows it. Removing it
- * would shift the message indexes that the client computed from the descriptor.
+ * Converts map entry messages to `map<…>` fields. An entry message is kept if another message follows it, because
+ * removing the entry message would shift the message indexes that the client computed from the descriptor.
  */
 function withMaps(message: Message, scope: string): Message {
   const fieldsByType = new Map(message.fields.map((field) => [field.type, field]))

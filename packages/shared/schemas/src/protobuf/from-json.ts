@@ -11,8 +11,8 @@ import { hasOwnForm, keyOf, type Members, UNKNOWN_KEY } from './json-form.ts'
 const NOT_FINITE: readonly Json[] = ['NaN', 'Infinity', '-Infinity']
 
 /**
- * Signals that a well-known type was given as plain fields. If one well-known type has no JSON form, `messageToJson`
- * prints all well-known types as plain fields.
+ * Signals that a well-known type was given as plain fields. If any well-known type in a message cannot be represented
+ * in its JSON form, `messageToJson` prints all well-known types as plain fields.
  */
 class ShowsFields extends Error {}
 
@@ -96,7 +96,7 @@ class Converter {
 
   #any(any: Type, json: JsonObject): object {
     const url = json.get('@type')!
-    if (typeof url !== 'string') return wrong(any, 'an object with a string as "@type"', url)
+    if (typeof url !== 'string') return wrong(any, 'an object whose "@type" is a string', url)
     const type = any.root.lookupType(url.slice(url.lastIndexOf('/') + 1))
     const members = new Map([...json].filter(([key]) => key !== '@type'))
     const inner = this.message(type, hasOwnForm(type) ? (json.get('value') ?? null) : members)

@@ -12,7 +12,10 @@ export const labels = ['optional', 'required', 'repeated'] as const
 export const FIELD_NUMBER_MAX = 2 ** 29 - 1
 export const ENUM_NUMBER_MAX = 2 ** 31 - 1
 
-/** A parsed `.proto` file, without comments. The protobufjs parser would drop details that are needed to print it. */
+/**
+ * A parsed `.proto` file, without comments. The protobufjs parser is not used, because it would drop details that are
+ * needed to print the file.
+ */
 export interface ProtoFile extends Scope {
   /** `proto2`, `proto3`, or the year of an edition. */
   syntax?: string | undefined

@@ -19,7 +19,10 @@ import {
 
 type Syntax = ProtoFile['syntax']
 
-/** Prints a file as other registries store it. Comments are dropped, and blank lines separate kinds of declarations. */
+/**
+ * Prints a file in the format that other registries use to store it. Comments are dropped, and different kinds of
+ * declarations are separated by blank lines.
+ */
 export function printProto(file: ProtoFile): string {
   const { syntax } = file
   const header = [

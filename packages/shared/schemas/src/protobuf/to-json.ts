@@ -8,7 +8,10 @@ import { hasOwnForm, isWellKnown, keyOf, type Members, UNKNOWN_KEY } from './jso
 /** Thrown for a value without a JSON form, such as an `Any` of unknown type or an out-of-range timestamp. */
 class NoJsonForm extends Error {}
 
-/** Prints a message as Protobuf JSON. If one well-known type has no JSON form, all are printed as plain messages. */
+/**
+ * Prints a message as Protobuf JSON. If any well-known type in the message cannot be represented in its JSON form, all
+ * well-known types are printed as plain messages.
+ */
 export function messageToJson(type: Type, message: Message): string {
   try {
     return new Printer(false).message(type, message)
@@ -49,7 +52,10 @@ class Printer {
     return `{${entries.join()}}`
   }
 
-  /** Prints the default of an unset field, so that it does not seem to be missing. Skips fields that track presence. */
+  /**
+   * Prints the default value of an unset field, so that the field does not appear to be missing. Fields with presence
+   * tracking are skipped.
+   */
   #zero(field: Field): string | undefined {
     if (field.declaringField || isWellKnown(field.parent as Type)) return undefined
     if (field.map) return '{}'

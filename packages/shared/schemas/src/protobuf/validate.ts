@@ -100,7 +100,7 @@ function validateEnum(name: string, type: Enum, syntax: string): void {
   if (first === undefined) invalid(`The enum ${name} needs at least one value.`)
   if (syntax === 'proto3' && first.number !== 0) invalid(`The first value of the enum ${name} must be 0 in proto3.`)
   const large = type.values.find(({ number }) => !includes([-ENUM_NUMBER_MAX - 1, ENUM_NUMBER_MAX], number))
-  if (large !== undefined) invalid(`The number of ${name}.${large.name} does not fit in 32 bits.`)
+  if (large !== undefined) invalid(`The number assigned to ${name}.${large.name} does not fit in 32 bits.`)
   const twice = firstRepeated(type.values, ({ number }) => number)
   if (twice !== undefined && optionText(type, 'allow_alias') !== 'true') {
     invalid(

@@ -24,7 +24,7 @@ describe('Avro schemas', () => {
     expect(new Set(schemas.map((schema) => factsOf(avro(schema)).fingerprint)).size).toBe(3)
   })
 
-  test('refer to a referenced type by name only, unless references are resolved', () => {
+  test('contain only the name of a referenced type, unless the references are resolved', () => {
     const item = record([], { name: 'Item' })
     const [referring, whole] = [avro(field('Item'), { item }), avro(field(item))]
     expect(factsOf(referring)).toMatchObject({ text: referring.text, resolvedFingerprint: factsOf(whole).fingerprint })

@@ -134,7 +134,7 @@ function stored(schema: unknown, text: string, isStandardJson = false): string {
   return valueOf(codec.decode(valueOf(codec.encode(text, { isStandardJson })), { exact: true }))
 }
 
-test('random values of random schemas keep their bytes when they are converted to JSON and back', () => {
+test('random values of random schemas encode to the same bytes after a round trip through JSON', () => {
   fc.assert(
     fc.property(samples('T', 2), ({ schema, bytes }) => {
       const codec = codecFor(schema)

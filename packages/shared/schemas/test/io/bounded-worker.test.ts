@@ -13,7 +13,7 @@ function start(limits: Partial<WorkerLimits> = {}): void {
 afterEach(() => worker.close())
 
 describe('a bounded worker', () => {
-  test('fails a task that throws or runs out of memory without affecting other tasks', async () => {
+  test('if a task throws or runs out of memory, that task fails and other tasks are not affected', async () => {
     start()
     const [grown, thrown, next] = [worker.ask('grow'), worker.ask('throw'), worker.ask('id')]
     expect(faultOf(await grown).message).toContain('more than 24 MiB')

@@ -27,7 +27,10 @@ const limits = [
 ]
 const some = (keywords: Record<string, fc.Arbitrary<unknown>>) => fc.record(keywords, { requiredKeys: [] })
 
-/** Generates draft 7 schemas without `oneOf` or `default`, which the check deliberately treats leniently. */
+/**
+ * Generates draft 7 schemas. They never use `oneOf` or `default`, because the check is deliberately lenient about those
+ * keywords.
+ */
 export function schemas(depth = 2): fc.Arbitrary<unknown> {
   const simple = fc.oneof(
     fc.record({ type: fc.subarray(types, { minLength: 1, maxLength: 3 }) }),

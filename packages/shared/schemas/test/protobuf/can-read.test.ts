@@ -20,7 +20,7 @@ describe('Protobuf compatibility', () => {
     ['add an enum value', 'yes / yes', 'enum F { X = 0; }', 'enum F { X = 0; Y = 1; }'],
     ['remove an enum value', 'yes / yes', 'enum F { X = 0; Y = 1; }', 'enum F { X = 0; }'],
     ['remove a map', 'yes / yes', 'map<string, N> a = 1;', '']
-  ])('the change "%s" has this backward / forward compatibility: %s', (_, expected, old, candidate) => {
+  ])('for the change "%s", backward / forward compatibility is %s', (_, expected, old, candidate) => {
     expect(directions(holding(old), holding(candidate))).toBe(expected)
   })
 
@@ -44,7 +44,7 @@ describe('Protobuf compatibility', () => {
     expect(directions(holding(`${old} a = 1;`), holding(`${candidate} a = 1;`))).toBe(expected)
   })
 
-  test('rejects adding a required field, removing a required field and renaming the package', () => {
+  test('rejects each of these changes: adding a required field, removing a required field, and renaming the package', () => {
     expect(directions(proto('message M {}'), proto(`message M { required ${a} }`))).toBe('no / no')
     expect(directions(proto3('package a;'), proto3('package b;'))).toBe('no / no')
   })

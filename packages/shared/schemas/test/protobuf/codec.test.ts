@@ -40,7 +40,7 @@ describe('Protobuf payloads', () => {
     )
   })
 
-  test('an Any of an unknown type is printed as bytes', () => {
+  test('a value of type Any is printed as bytes if the type that it contains is unknown', () => {
     const envelope = codecOf(proto3('import "google/protobuf/any.proto"; message A { google.protobuf.Any a = 1; }'))
     expect(valueOf(envelope.decode({ bytes: Buffer.from('0a080a03782f42120100', 'hex') }))).toBe(
       '{"a":{"typeUrl":"x/B","value":"AA=="}}'

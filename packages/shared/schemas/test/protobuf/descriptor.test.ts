@@ -57,7 +57,7 @@ describe('base64 descriptors', () => {
     ])
   })
 
-  test('a message that is declared after a map entry has the same index as in the client', () => {
+  test('if a message is declared after a map entry, its index matches the index that the client uses', () => {
     const file = described(proto3('message A { map<bool, A> m = 1; message B {} }')) as {
       messageType: [{ nestedType: object[] }]
     }

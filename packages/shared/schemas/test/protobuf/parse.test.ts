@@ -58,7 +58,7 @@ describe('Protobuf schemas', () => {
     expect(refusalOf(proto('hello'))).toContain('neither the text')
   })
 
-  test("a reference's name may differ from the imported path only in a schema that is already stored", () => {
+  test("a reference's name must match the imported path, unless the schema is already stored", () => {
     const source = proto3('import "b.proto"; message A { B b = 1; }', { other: 'message B {}' })
     expect(refusalOf(source)).toContain('"b.proto" is unknown')
     expect(factsOf(source, { stored: true }).recordName).toBe('A')

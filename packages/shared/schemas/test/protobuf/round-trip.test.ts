@@ -68,7 +68,7 @@ const fields: fc.Arbitrary<Field> = fc.oneof(
   })
 )
 
-test('random messages of random schemas keep their bytes when they are converted to JSON and back', () => {
+test('random messages with random schemas encode to the same bytes after a round trip through JSON', () => {
   fc.assert(
     fc.property(fc.array(fields, { maxLength: 12 }), (all) => {
       const writer = protobufjs.Writer.create()
@@ -121,7 +121,7 @@ test.each([
   expect(faultOf(codecFor(`${type} a = 1;`).encode(`{"a":${value}}`)).message).toContain(reason)
 })
 
-test('a oneof rejects two values', () => {
+test('encoding fails if two fields of a oneof are set', () => {
   expect(faultOf(codecFor('oneof o { int32 a = 1; int32 b = 2; }').encode('{"a":1,"b":2}')).message).toContain(
     'M.o has more than one value'
   )

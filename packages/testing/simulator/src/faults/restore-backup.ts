@@ -7,11 +7,17 @@ import { Client } from '../workloads/client/client.ts'
 import { SeededRandom } from '../world/random.ts'
 import type { SimCluster } from '../world/sim-cluster.ts'
 
-/** A request to a healthy bucket can take effect up to this long after the sending process has exited. */
+/**
+ * If the bucket is healthy, a request can still take effect for up to this long after the process that sent it has
+ * exited.
+ */
 const LATE_CALLS_MS = 200
 const LIMIT_MS = 60_000
 
-/** Returns how often a run restores its backup. Uses a separate random generator, so that other runs are unaffected. */
+/**
+ * Returns the number of times that a run restores its backup. This uses a separate random generator, so that other runs
+ * are unaffected.
+ */
 export function drawRestores(seed: number, hasBucket: boolean): number {
   const random = new SeededRandom(seed ^ 0xbac0)
   return random.chance(hasBucket ? 0.3 : 0.03) ? random.pick([1, 1, 2])! : 0
@@ -19,9 +25,9 @@ export function drawRestores(seed: number, hasBucket: boolean): number {
 
 /**
  * Backs up all nodes, lets the cluster write more records, and then restores the backup. The restore discards the new
- * records. Workloads and checkers never see the discarded history. To them, the period looks like a full cluster
- * outage. It is a violation if a discarded record appears later. Objects that were uploaded during the period stay in
- * the bucket. Objects that were deleted are restored.
+ * records. Workloads and checkers never see the discarded history. To them, the period between the backup and the
+ * restore looks like a full cluster outage. If a discarded record appears later, that is a violation. Objects that were
+ * uploaded during that period stay in the bucket, and objects that were deleted are restored.
  */
 export async function restoreBackup(cluster: SimCluster, restores: number): Promise<void> {
   const { nodes, network, bucket, watch } = cluster

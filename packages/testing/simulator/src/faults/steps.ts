@@ -3,7 +3,9 @@ import type { BucketStep } from '../world/sim-bucket.ts'
 
 type Step = QueueStep | BucketStep
 
-/** Delays each fault until the next time a queue client or a bucket request reaches a given step. */
+/**
+ * Delays each fault until the next time that a given step is reached by a queue client or by a request to the bucket.
+ */
 export class Steps {
   readonly #waiting = new Map<Step, (nodeId: number) => void>()
 

@@ -136,7 +136,7 @@ const strikes: Record<FaultKind, (context: FaultContext) => boolean> = {
         if (replaced) {
           node.powerCut()
           void node.storage.replaceSpare()
-          // Set the flag again, because it was reset if the disk has been wiped in the meantime.
+          // Set the flag again. If the disk was wiped in the meantime, the wipe cleared the flag.
           node.lostDir = true
         }
         // The log directory becomes usable again only after a restart.
@@ -207,7 +207,10 @@ function failDisk<Key extends keyof typeof diskFaultMs>(
   later(random.skewed(leastMs, mostMs), () => (storage.faults[key] = workingDisk()[key]))
 }
 
-/** These topics are led by the share coordinators, the group coordinators and the brokers that receive dead letters. */
+/**
+ * The brokers that lead these topics are the share coordinators, the group coordinators and the brokers that receive
+ * dead letters.
+ */
 const topicsBehindQueues = ['__share_group_state', '__share_group_state', '__consumer_offsets', queueTopics.deadLetters]
 
 /** Clients can still reach the node, so it keeps acting as leader until it learns that it was replaced. */
@@ -269,7 +272,8 @@ function withLossyNode(context: FaultContext, act: (node: SimNode) => void): boo
 }
 
 /**
- * A replica on a failed disk cannot be elected. If one node is allowed to lose its disk, all other disks must survive.
+ * A replica on a failed disk cannot be elected. Therefore, if one node is allowed to lose its disk, the disks of all
+ * other nodes must not fail.
  */
 function disksAtRisk({ cluster }: FaultContext): readonly SimNode[] {
   return cluster.lossyNode === undefined ? cluster.nodes : [cluster.lossyNode]

@@ -19,7 +19,9 @@ const HANGS_MAX = 3
 
 export class MutantRunner {
   readonly #options: MutantRunOptions
-  /** Whether each seed passes without a mutant. A seed that always fails cannot detect a mutant. */
+  /**
+   * For each seed, whether the run passes when no mutant is applied. A seed that always fails cannot detect a mutant.
+   */
   readonly #passesClean = new Map<string, Promise<boolean>>()
 
   constructor(options: MutantRunOptions) {

@@ -11,7 +11,7 @@ export const controllerMutants: readonly Mutant[] = [
     violates: ['P3', 'P8'],
     outside: {
       suite: 'packages/broker/controller/test/core/alter-partition.test.ts',
-      why: 'The leader rejects such a replica itself, unless the restart happens while its request is in flight.'
+      why: "The leader itself rejects such a replica, unless the replica restarts while the leader's request is in flight."
     }
   },
   {
@@ -32,11 +32,12 @@ export const controllerMutants: readonly Mutant[] = [
     in: 'withdrawReplica',
     find: 'const wish = { isr, wiped: brokerId, newEpoch: true };',
     replace: 'const wish = { isr, wiped: brokerId };',
-    breaks: "A leader that is unaware of the damage may use an emptied replica's old offset to add it back to the ISR.",
+    breaks:
+      "A leader that is unaware of the damage may add an emptied replica back to the ISR based on the replica's old offset.",
     violates: ['P6', 'P7'],
     outside: {
       suite: 'packages/broker/controller/test/core/alter-partition.test.ts',
-      why: 'The leader must ask to add the follower at the moment when the damaged follower is withdrawn.'
+      why: 'The leader would have to ask to add the damaged follower to the ISR just as that follower is withdrawn.'
     }
   },
   {
@@ -48,7 +49,7 @@ export const controllerMutants: readonly Mutant[] = [
     violates: ['P9'],
     outside: {
       suite: 'packages/broker/controller/test/core/alter-partition.test.ts',
-      why: 'A fenced follower can join only after its session has expired and before its replication stream closes.'
+      why: 'This can happen only in the interval after the session of the fenced follower has expired and before its replication stream closes.'
     }
   },
   {
@@ -124,7 +125,7 @@ export const controllerMutants: readonly Mutant[] = [
     violates: ['P3', 'P8'],
     outside: {
       suite: 'packages/broker/controller/test/core/failover.test.ts',
-      why: 'A broker that loses its disk leaves the ISR before it registers again. It stays only if fewer than min.insync.replicas would remain, and few seeds reach that state.'
+      why: 'A broker that loses its disk leaves the ISR before it registers again. It stays in the ISR only if fewer than min.insync.replicas replicas would otherwise remain, and few seeds reach that state.'
     }
   },
   {
@@ -146,7 +147,7 @@ export const controllerMutants: readonly Mutant[] = [
     find: 'if (isr.length >= rules.minIsr)',
     replace: 'if (isr.length > rules.minIsr)',
     breaks:
-      'Replicas outside the ISR stay eligible for election although enough replicas are in sync, so they miss later commits.',
+      'Replicas outside the ISR stay eligible for election even though enough replicas are in sync. These eligible replicas then miss later commits.',
     violates: ['P7', 'P9']
   },
   {

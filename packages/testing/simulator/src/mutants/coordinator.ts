@@ -26,7 +26,7 @@ export const coordinatorMutants: readonly Mutant[] = [
     violates: ['C3'],
     outside: {
       suite: 'packages/broker/coordinator/test/group/offsets.test.ts',
-      why: 'A client must read during the few milliseconds in which a commit is in progress. That commit must then be lost.'
+      why: 'A client has to read during the few milliseconds in which a commit is in progress, and that same commit then has to be lost.'
     }
   },
   {

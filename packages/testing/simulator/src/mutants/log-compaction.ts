@@ -10,7 +10,7 @@ export const logCompactionMutants: readonly Mutant[] = [
     violates: ['P15', 'C3'],
     outside: {
       suite: 'packages/broker/log/test/compaction.test.ts',
-      why: 'A run of a few seconds rarely compacts, and rarely loads a compacted log.'
+      why: 'A run that lasts only a few seconds rarely compacts a log or loads a compacted one.'
     }
   },
   {

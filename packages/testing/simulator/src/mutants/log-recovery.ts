@@ -111,7 +111,7 @@ export const logRecoveryMutants: readonly Mutant[] = [
     violates: ['P3'],
     outside: {
       suite: 'packages/broker/log/test/log-dirs.test.ts',
-      why: 'All logs fail together with their directory, so only checkpoints and markers would be written.'
+      why: 'When a directory fails, all of its logs fail too, so the broker would write only checkpoints and markers.'
     }
   },
   {

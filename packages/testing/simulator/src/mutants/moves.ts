@@ -55,7 +55,7 @@ export const moveMutants: readonly Mutant[] = [
     violates: ['L1', 'P3'],
     outside: {
       suite: 'packages/broker/controller/test/core/reassignments.test.ts',
-      why: 'A reassignment must be canceled while every complete replica is both newly added and down.'
+      why: 'This requires a reassignment to be canceled at a time when all complete replicas are newly added replicas, and all of them are down.'
     }
   },
   {
@@ -95,7 +95,7 @@ export const moveMutants: readonly Mutant[] = [
     violates: ['P3', 'P12'],
     outside: {
       suite: 'packages/broker/replication/test/moves.test.ts',
-      why: 'A broker must learn of two elections in the same metadata update.'
+      why: 'This requires a broker to learn of two elections in the same metadata update.'
     }
   }
 ]

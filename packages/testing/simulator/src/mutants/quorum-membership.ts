@@ -11,7 +11,7 @@ export const quorumMembershipMutants: readonly Mutant[] = [
     violates: ['R9', 'R1', 'R4'],
     outside: {
       suite: 'packages/shared/raft-ts/test/random-schedules.test.ts',
-      why: 'The membership changes only when a disk is lost, and rarely during a leader change.'
+      why: 'The membership changes only when a disk is lost, and this rarely coincides with a leader change.'
     }
   },
   {

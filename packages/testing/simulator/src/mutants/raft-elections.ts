@@ -15,7 +15,7 @@ export const raftElectionMutants: readonly Mutant[] = [
     in: 'takeReady',
     find: 'mustSync: voteChanged || entries.length > 0',
     replace: 'mustSync: entries.length > 0',
-    breaks: 'The write of a new term and vote is not synced.',
+    breaks: 'A new term and vote are written to disk but not synced.',
     bug: 'B3',
     violates: ['R1', 'R6']
   },

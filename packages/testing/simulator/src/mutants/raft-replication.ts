@@ -40,7 +40,7 @@ export const raftReplicationMutants: readonly Mutant[] = [
     in: 'reachedByMajority',
     find: 'values[Math.floor(voters.length / 2)]',
     replace: 'values[Math.floor((voters.length - 1) / 2) - 1 + (voters.length % 2 === 0 ? 1 : 0)]',
-    breaks: 'An entry is committed although the members that have it are one short of a majority.',
+    breaks: 'An entry is committed even though the number of members that have it is one short of a majority.',
     violates: ['R4', 'R5']
   },
   {
@@ -96,12 +96,13 @@ export const raftReplicationMutants: readonly Mutant[] = [
     in: 'overwrittenFrom',
     find: 'write.stableTo = Math.min(write.stableTo, index - 1);',
     replace: 'write.stableTo = Math.max(write.stableTo, 0 * index);',
-    breaks: 'Entries are marked as durable when the write of the entries that they replaced completes.',
+    breaks:
+      'When a write completes after its entries have been replaced, the replacement entries are marked as durable.',
     bug: 'B4',
     violates: ['R5', 'R7'],
     outside: {
       suite: 'packages/shared/raft-ts/test/regressions.test.ts',
-      why: 'A write must take longer than two leader changes.'
+      why: 'The bug appears only if the leader changes twice while a single write is in progress.'
     }
   },
   {

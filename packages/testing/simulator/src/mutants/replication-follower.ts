@@ -27,11 +27,12 @@ export const replicationFollowerMutants: readonly Mutant[] = [
     in: 'open',
     find: 'logs.open(identity, settings, { isNew })',
     replace: 'logs.open(identity, settings, { isNew: true })',
-    breaks: 'A log is recreated while its replica is in sync or eligible, although it may be in an offline directory.',
+    breaks:
+      'A log is recreated while its replica is in sync or eligible, although the original log may be in an offline directory.',
     violates: ['P3', 'P6', 'P7'],
     outside: {
       suite: 'packages/broker/replication/test/log-dirs.test.ts',
-      why: 'A starting broker is rarely in sync, unless the other replicas fail at the same time.'
+      why: 'A broker is rarely in sync while it is starting up, unless the other replicas fail at the same time.'
     }
   },
   {
@@ -39,7 +40,8 @@ export const replicationFollowerMutants: readonly Mutant[] = [
     in: 'compareLogs',
     find: 'known.epoch === follower.lastEpoch && known.endOffset >= follower.logEndOffset',
     replace: 'known.epoch === follower.lastEpoch',
-    breaks: "A follower's log is treated as matching, although its last epoch ends at a lower offset on the leader.",
+    breaks:
+      "A follower's log is treated as matching the leader's log, although the follower's last epoch ends at a lower offset in the leader's log.",
     bug: 'B14',
     violates: ['P10', 'P11']
   },

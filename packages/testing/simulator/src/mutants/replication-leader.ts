@@ -38,7 +38,8 @@ export const replicationLeaderMutants: readonly Mutant[] = [
     in: 'advanceHighWatermark',
     find: 'leader.committedEnd(this.durableOffset, ',
     replace: 'leader.committedEnd(this.openLog.logEndOffset, ',
-    breaks: 'The high watermark advances once the leader has appended the records, before it has flushed them.',
+    breaks:
+      'The high watermark advances as soon as the leader has appended the records, even though the leader has not flushed them yet.',
     bug: 'B19',
     violates: ['P3', 'P5']
   },
@@ -121,7 +122,7 @@ export const replicationLeaderMutants: readonly Mutant[] = [
     in: 'isRegistered',
     find: 'return epoch >= 0 && brokers.epochOf(self.brokerId) === epoch;',
     replace: 'return brokers.epochOf(self.brokerId) !== undefined;',
-    breaks: 'A restarted broker uses metadata from before the restart to act as leader.',
+    breaks: 'A restarted broker acts as leader based on metadata from before the restart.',
     bug: 'B1',
     violates: ['P1', 'P14']
   },
@@ -134,7 +135,7 @@ export const replicationLeaderMutants: readonly Mutant[] = [
     violates: ['P3', 'P14'],
     outside: {
       suite: 'packages/broker/replication/test/chaos.test.ts',
-      why: 'The broker must regain leadership before the requests from its previous epoch time out.'
+      why: 'This requires the broker to regain leadership before the requests from its previous epoch time out.'
     }
   }
 ]

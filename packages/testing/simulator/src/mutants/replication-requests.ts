@@ -19,7 +19,7 @@ export const replicationRequestMutants: readonly Mutant[] = [
     violates: ['P3', 'P4'],
     outside: {
       suite: 'packages/broker/replication/test/produce.test.ts',
-      why: 'A batch must be retried over a new connection, and the leader must then lose it before it is committed.'
+      why: 'For the bug to show, a batch has to be retried over a new connection, and the leader then has to lose the batch before it is committed.'
     }
   },
   {

@@ -54,7 +54,7 @@ const mutants: readonly Mutant[] = [
     in: 'acquire',
     find: '(candidate.expiresWallMs ?? Infinity) <= lock.sinceWallMs',
     replace: 'candidate.deliveryCount === 0 && (candidate.expiresWallMs ?? Infinity) <= lock.sinceWallMs',
-    breaks: 'A record that has expired since its first delivery is delivered again.',
+    breaks: 'A record is redelivered even though it expired after its first delivery.',
     violates: ['Q7']
   },
   {
@@ -71,7 +71,7 @@ const mutants: readonly Mutant[] = [
     find: 'DeliveryState.archiving, range.deliveryCount',
     replace: 'DeliveryState.archived, range.deliveryCount',
     breaks:
-      'A record is marked as archived before it is in the dead-letter topic, so the next leader never writes it there.',
+      'A record is marked as archived before it has been written to the dead-letter topic, so the next leader never writes the record to that topic.',
     violates: ['Q1', 'Q9']
   },
   {
@@ -95,11 +95,11 @@ const mutants: readonly Mutant[] = [
     in: 'checkChange',
     find: 'change.leaderEpoch < state.leaderEpoch',
     replace: 'change.leaderEpoch < 0',
-    breaks: 'The share coordinator saves acknowledgements for a leader that has been replaced.',
+    breaks: 'The share coordinator saves acknowledgements that come from a leader that has been replaced.',
     violates: ['Q2', 'Q4'],
     outside: {
       suite: 'packages/broker/coordinator/test/share-state/calls.test.ts',
-      why: 'A deposed leader must reach the share coordinator before learning of its successor, while its worker is still waiting.'
+      why: 'This requires a deposed leader to reach the share coordinator before it learns that it has been replaced. Its worker must also still be waiting at that point.'
     }
   },
   {
@@ -111,7 +111,7 @@ const mutants: readonly Mutant[] = [
     violates: ['Q10'],
     outside: {
       suite: 'packages/broker/share/test/saved-state.test.ts',
-      why: 'The bug shows only if no record arrives after the reset, because the next acknowledgement would also notify the leader.'
+      why: 'The bug is visible only if no record arrives after the reset, because otherwise the next acknowledgement would also notify the leader.'
     }
   }
 ]

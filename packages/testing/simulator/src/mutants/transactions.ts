@@ -72,7 +72,7 @@ export const transactionMutants: readonly Mutant[] = [
     in: 'queryCoordinator',
     find: 'verifyOnly: !adds',
     replace: 'verifyOnly: true',
-    breaks: 'Leaders only verify a partition when they should add it to the transaction.',
+    breaks: 'A leader merely verifies a partition instead of adding it to the transaction.',
     violates: ['L1', 'T4', 'T7']
   }
 ]

@@ -4,13 +4,19 @@ import type { Backoff, GroupSettings, QueueSettings } from '../workloads/queues/
 import { SeededRandom } from '../world/random.ts'
 import type { Draw } from './drawn.ts'
 
-/** If clocks were minutes apart, every job could be due or expired on one leader but not on the next. */
+/**
+ * If the clocks were minutes apart, one leader could consider every job to be due or expired while the next leader did
+ * not.
+ */
 const CLOCK_ERROR_SHARE = 1 / 2_000
 
 /** Uses a separate random generator, so that runs without queues are unaffected. */
 export const hasQueues = (seed: number): boolean => new SeededRandom(seed ^ 0x4254).chance(0.1)
 
-/** Uses share groups instead of groups and transactions. The fault phase is longer, because locks last 1 s or more. */
+/**
+ * Uses share groups instead of consumer groups and transactions. The fault phase is longer, because locks are held for
+ * 1 s or more.
+ */
 export function withQueues(draw: Draw, seed: number): Draw {
   const random = new SeededRandom(seed ^ 0x1191)
   const safetyMs = draw.safetyMs + 2_000

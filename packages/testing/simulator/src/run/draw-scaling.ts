@@ -9,7 +9,7 @@ import type { Draw } from './drawn.ts'
  */
 export function withScaling(draw: Draw, seed: number): Draw {
   const random = new SeededRandom(seed ^ 0x5ca1e)
-  // Share groups are configured before the faults start. This step requires a response from every broker.
+  // Share groups are configured before the faults start, and configuring them requires a response from every broker.
   if (draw.queues !== undefined) return draw
   if (!random.chance(draw.moves === undefined ? 0.05 : 0.25)) return draw
   const grown = {

@@ -14,7 +14,7 @@ export function withDistances(draw: Draw, seed: number): Draw {
 export const hasSteadyLoad = (seed: number): boolean => new SeededRandom(seed ^ 0x57ead).chance(0.05)
 
 /**
- * Sets up one partition and one distant node. The producers never pause for as long as a round trip to that node takes.
+ * Sets up one partition and one distant node. The producers' pauses are always shorter than a round trip to that node.
  * Links between the replicas are cut in one direction. Everything else is fast and healthy, so the cuts last long
  * enough to change the ISR.
  */

@@ -45,8 +45,8 @@ export class SimNetwork {
   readonly random: SeededRandom
   readonly #routes = new Map<number, Route>()
   /**
-   * Stale DNS entries. The key is a connecting host and the node that it wants to reach. The value is the host that it
-   * actually reaches.
+   * Stale DNS entries. Each key combines a connecting host with the node that the host is trying to reach. The value is
+   * the host that the connection actually reaches.
    */
   readonly staleNames = new Map<`${number}>${number}`, number>()
   readonly #pipes = new Set<Pipe>()
@@ -112,8 +112,8 @@ export class SimNetwork {
   }
 
   /**
-   * Applies to the connections that match `concerned`. When a connection's keepalive times out, the connection is
-   * broken if `still()` returns true.
+   * Schedules a keepalive timeout for each connection that matches `concerned`. When the timeout fires, it breaks the
+   * connection if `still()` returns true.
    */
   afterKeepalive(concerned: (conversation: Conversation) => boolean, still = (): boolean => true): void {
     const present = [...this.#conversations].filter(concerned)
@@ -158,7 +158,7 @@ export class SimNetwork {
     this.time.plan({ delayMs: this.delayMs(from, to.host), process: to, label, run: deliver })
   }
 
-  /** Resends a message until it arrives. This models TCP, which replies to every new packet with another reset. */
+  /** Resends a message until it arrives. This models the way TCP replies to every new packet with another reset. */
   carryEventually(from: number, to: SimProcess, message: Message): void {
     if (to.dead) return
     if (this.passes(from, to.host)) return this.carry(from, to, message)

@@ -25,7 +25,7 @@ const EARLIER_MAX = 8
  */
 export class RaftDisk {
   #content = nothing
-  /** The state at the last sync, followed by each unsynced state. */
+  /** This field holds the state at the last sync. The next field holds each state that has not been synced yet. */
   #durable = nothing
   #unsynced: Content[] = []
   /** Earlier durable states, newest last. */

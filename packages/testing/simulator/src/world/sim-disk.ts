@@ -121,7 +121,7 @@ export class SimDisk {
     if (process.dead) await new Promise(() => {})
   }
 
-  /** True if the disk has had a fault that allows the process to exit. */
+  /** True if the disk has had a fault that is a valid reason for the process to exit. */
   get hasFailed(): boolean {
     return this.failures + this.shortages > 0
   }

@@ -31,7 +31,7 @@ const THREAD_MS_MAX = 20
 
 const SUPERVISE_MS = 1_000
 
-/** One machine in the cluster. It has a disk and runs one process after another. */
+/** One machine in the cluster. It has a disk, and it runs one process at a time. */
 export class SimNode implements ObservedNode {
   readonly id: number
   readonly storage: SimDisk
@@ -42,7 +42,9 @@ export class SimNode implements ObservedNode {
   #process: SimProcess | undefined
   #running: RunningNode | undefined
   #stopping = false
-  /** Whether the node must be restarted after a clean shutdown. This is required once the faults have ended. */
+  /**
+   * Whether the node must be restarted after a clean shutdown. Restarts are required once fault injection has ended.
+   */
   #keptUp = false
   damaged = false
   lostDir = false

@@ -7,7 +7,7 @@ import type { BucketChange, Checker, ObservedNode } from '../types.ts'
 export class Watch {
   #checkers: readonly Checker[] = []
   #paused: readonly Checker[] = []
-  /** The keys of objects that were written during a pause. */
+  /** The keys of the objects that were written while the checkers were paused. */
   #unseenKeys: ReadonlySet<string> = new Set()
   failure: Error | undefined
 

@@ -123,7 +123,7 @@ describe('the log comparison', () => {
     expect(await ends(equal, nodes)).toBe('none')
   })
 
-  test('allows a compacted log to have missing batches but not different batches', async () => {
+  test('allows batches to be missing from a compacted log, but requires the remaining batches to match', async () => {
     const nodes = atRest()
     for (const node of nodes) node.logs.get(key)!.config['cleanup.policy'] = ['compact']
     const log = nodes[2]!.logs.get(key)!

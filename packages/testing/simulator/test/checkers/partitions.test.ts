@@ -143,7 +143,7 @@ describe('the partition checker accepts', () => {
     expect(outcome).toBe('none')
   })
 
-  test('a log start offset that advances while a lagging follower restarts its log', () => {
+  test('a log start offset that advances while a lagging follower resets its log', () => {
     const outcome = ends((scenario) => {
       scenario
         .committedOne()
@@ -172,7 +172,7 @@ describe('the partition checker accepts', () => {
     expect(outcome).toBe('none')
   })
 
-  test('a leader that relies on a damaged replica until the leader learns that the replica was removed (simulator seed 5509)', () => {
+  test('a leader that keeps relying on a damaged replica because it has not yet learned that the replica was removed (simulator seed 5509)', () => {
     const outcome = ends((scenario) => {
       scenario.leads(1, 0).logs([1, 2, 3], (log) => log.append(0, 'a'))
       Object.assign(scenario.node(1), {

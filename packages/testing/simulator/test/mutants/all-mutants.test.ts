@@ -1,14 +1,17 @@
 import { describe, expect, test } from '@jest/globals'
 import { allMutants } from '../../src/mutants/all-mutants.ts'
 
-/** CI checks that the mutants match the code (`npm test -- mutants --check`), so a rename does not fail this test. */
+/**
+ * CI checks that the mutants match the code (`npm test -- mutants --check`). That check is separate, so renaming
+ * something in the code does not make this test fail.
+ */
 describe('the planted bugs', () => {
   test('there are many mutants, and each has a unique name', () => {
     expect(new Set(allMutants.map(({ name }) => name)).size).toBe(allMutants.length)
     expect(allMutants.filter(({ outside }) => outside === undefined).length).toBeGreaterThanOrEqual(45)
   })
 
-  test('each mutant states what it breaks, which invariants detect it, and why it needs a dedicated test if it has one', () => {
+  test('each mutant states what it breaks and which invariants detect it, and a mutant with a dedicated test also states why it needs one', () => {
     for (const { breaks, violates, outside } of allMutants) {
       expect(breaks).toMatch(/^[^ ].*\.$/)
       expect(violates.length).toBeGreaterThan(0)

@@ -40,7 +40,7 @@ describe('planting a bug', () => {
     expect(planted(code, other).code).toContain('return lamp.on || now > 0')
   })
 
-  test('adapts both the search and the replacement to renamed identifiers', () => {
+  test('if identifiers have been renamed, both the search text and the replacement text are adapted to the new names', () => {
     expect(planted('function shines(time) { return lamp.on && isDark(time) }').code).toBe(
       'function shines(time) { return lamp.on || time > 0 }'
     )
@@ -62,7 +62,7 @@ describe('planting a bug', () => {
     expect(planted(code).code).toContain('return lamp.on || now > 0')
   })
 
-  test('points to similar code if the function no longer exists', () => {
+  test('if the target function no longer exists, the error points to similar code', () => {
     expect(() => planted('function burns(now) { return lamp.on && isDark(now) }')).toThrow(
       /targets the function shines\(\), which was not found[^]*Similar code is in burns \(lamp.js\)/
     )

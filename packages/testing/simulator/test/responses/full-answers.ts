@@ -73,7 +73,7 @@ export const questions: Readonly<Record<string, Question>> = {
         }
       ]
     }),
-    // These fields are empty because topics use producer timestamps and no record is deleted or rejected.
+    // These fields are empty because the topics use producer timestamps, and because no record is deleted or rejected.
     empty: [
       'responses.partitionResponses.logAppendTimeMs',
       'responses.partitionResponses.logStartOffset',
@@ -425,7 +425,7 @@ export const questions: Readonly<Record<string, Question>> = {
       responsePartitionLimit: 5,
       cursor: null
     }),
-    // This field is not set as long as eligible leader replicas exist.
+    // This field stays unset while there are eligible leader replicas.
     empty: ['topics.partitions.lastKnownElr']
   },
   ShareGroupHeartbeat: {

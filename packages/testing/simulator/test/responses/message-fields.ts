@@ -44,8 +44,8 @@ export function cut(fields: readonly Field[], message: Message, version: number)
 export interface FieldPath {
   readonly path: string
   /**
-   * The enclosing fields, followed by the field itself. The field exists in a version only if all of these fields
-   * exist.
+   * The enclosing fields, followed by the field itself. The field is present in a given version only if all of these
+   * fields are present in that version.
    */
   readonly fields: readonly Field[]
 }

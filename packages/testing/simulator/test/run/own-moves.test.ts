@@ -1,5 +1,5 @@
-// Tests the balancer on complete nodes. A broker is added or drained, and a node is killed at each step of the
-// resulting move.
+// Tests the balancer on complete nodes. The tests add or drain a broker, which causes a move. They then kill a node at
+// each step of that move.
 import { BrokerId } from '@gregor/base'
 import { expect, test } from '@jest/globals'
 import { MoveRules } from '../../src/checkers/metadata/move-rules.ts'

@@ -25,7 +25,7 @@ describe('a run with share groups', () => {
 })
 
 describe('a run with tiered storage', () => {
-  test('passes and exercises object uploads, reads and deletions', async () => {
+  test('passes, and exercises uploading, reading and deleting objects', async () => {
     const { failure, counts, faults } = await runSeed(4, { tier: true })
     expect(failure).toBeUndefined()
     expect(faults.get('bucketFails')).toBeGreaterThan(0)

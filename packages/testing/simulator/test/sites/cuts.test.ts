@@ -16,7 +16,7 @@ const kinds = Object.keys(cuts)
 const gapMs = 100
 
 describe('a broken link between leader and follower (the controller can reach both)', () => {
-  test.each(kinds)('blocks writes for less than 3 s each time it occurs: %s', async (kind) => {
+  test.each(kinds)('each break blocks writes for less than 3 s: %s', async (kind) => {
     const sites = await Sites.start()
     const [leader, follower] = sites.others
     sites.moveAway(sites.controller, 80)

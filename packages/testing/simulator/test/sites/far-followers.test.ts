@@ -22,7 +22,7 @@ describe('a write to a partition with a distant follower', () => {
     expect(Math.max(...times)).toBeLessThanOrEqual(roundTripMs + overheadMs)
   })
 
-  test('takes a single round trip again within four seconds of a latency increase', async () => {
+  test('is back to taking a single round trip within four seconds after the latency increases', async () => {
     const sites = await Sites.start()
     const writer = await sites.write([1, 2, 3], { gapMs: 40, inFlightMax: 1_000 })
     sites.moveAway(3, 100)

@@ -19,8 +19,9 @@ export interface WriterOptions {
 const timeoutMs = 30_000
 
 /**
- * Writes at a fixed rate. Like librdkafka, the writer looks up the leader only after NOT_LEADER_OR_FOLLOWER or after a
- * connection closes. It sends the metadata request to its current broker if that connection is still open.
+ * Writes at a fixed rate. Like librdkafka, the writer looks up the leader only after it gets NOT_LEADER_OR_FOLLOWER or
+ * after a connection closes. It sends the metadata request to its current broker if the connection to that broker is
+ * still open.
  */
 export class SteadyWriter {
   readonly acknowledged: { readonly atMs: number; readonly tookMs: number; readonly by: number }[] = []

@@ -105,7 +105,7 @@ test('objects from an earlier version stay readable and are not uploaded again',
   await expectHistory(stage, [...named('cold', 3), ...named('local', 3), 'new'])
 })
 
-test('a later backup can be restored after an earlier one', async () => {
+test('a newer backup can still be restored after an older backup has been restored', async () => {
   const { stage, restore } = await withMistake()
   await uploaded(stage)
   const restoreLater = await backUp(stage)
@@ -117,7 +117,7 @@ test('a later backup can be restored after an earlier one', async () => {
   await expectHistory(stage, [...early, ...named('mistake', 6), 'new'])
 })
 
-test('if a topic enables tiered storage after the restore, it ignores the objects from the discarded history', async () => {
+test('if tiered storage is enabled on a topic after the restore, the topic ignores the objects from the discarded history', async () => {
   const { stage, restore } = await withMistake(1, { 'segment.bytes': '1024' })
   await restore()
   await write(stage, named('new', 4))
@@ -150,7 +150,7 @@ test('undeleting a topic after the restore does not bring back records from the 
   await expectHistory(stage, [...early, ...named('new', 2), 'after'])
 })
 
-test('a restore from the bucket includes new records even if their offsets had been deleted in the discarded history', async () => {
+test('a restore from the bucket includes new records, even if the records at the same offsets had been deleted in the discarded history', async () => {
   const { stage, restore } = await withMistake()
   const topics = [{ name: 't', partitions: [{ partitionIndex: 0, offset: 9 }] }]
   const trimmed = await stage.ask(DeleteRecordsApi, { topics, timeoutMs: 10_000 })

@@ -115,7 +115,7 @@ test("if all three replicas lose their directories, they continue from the bucke
   expect(await keysIn(stage)).toEqual([...old, 'new'])
 })
 
-test('if a restored topic loses its replica, it keeps the records that were uploaded after the restore', async () => {
+test('a restored topic that loses its replica still has the records that were uploaded after the restore', async () => {
   const stage = await restoreElsewhere(await withRecords(1, 1))
   await write(stage, ['later'])
   await stage.until(() => stage.log('t').tierEndOffset === 5, 600_000)

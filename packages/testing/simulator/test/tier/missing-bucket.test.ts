@@ -1,4 +1,4 @@
-// Tests nodes whose config does not include the bucket settings.
+// Tests for nodes whose config does not include the bucket settings.
 import { ConfigResourceType } from '@gregor/config'
 import { expect, test } from '@jest/globals'
 import { bucketSettings } from '../../src/world/sim-bucket.ts'
@@ -14,7 +14,7 @@ function restartWithoutBucket({ cluster }: Stage) {
   return node
 }
 
-test('a broker without a bucket does not start in a cluster with a tiered topic', async () => {
+test('a broker that has no bucket fails to start if the cluster has a tiered topic', async () => {
   const stage = await startTiered({}, 3)
   await stage.createTopic('t', tiered, 3)
   const node = restartWithoutBucket(stage)

@@ -101,7 +101,7 @@ describe('a fetch', () => {
     const stage = await startTiered()
     await stage.createTopic('t', { ...shortLocally, 'local.retention.ms': '3000', 'file.delete.delay.ms': '0' })
     await fill(stage, 't', [0, 0])
-    // Restart the node. Otherwise, it would serve the data that it wrote from memory.
+    // Restart the node. Otherwise, it would serve the newly written data from memory.
     stage.cluster.node(1).kill()
     stage.cluster.node(1).boot()
     await stage.until(() => stage.cluster.isSettled())

@@ -1,4 +1,4 @@
-// Runs complete nodes to test which data is kept and copied by the replicas of a tiered partition.
+// Runs complete nodes to test which data the replicas of a tiered partition keep and which data they copy.
 import { ConfigResourceType } from '@gregor/config'
 import { ErrorCode } from '@gregor/protocol'
 import { AlterPartitionReassignmentsApi } from '@gregor/protocol/messages/alter-partition-reassignments'

@@ -222,7 +222,7 @@ describe('restore', () => {
     expect(await read(stage)).toEqual([...uploaded, '4 new'])
   })
 
-  test('keeps records whose retention time has expired since they were uploaded', async () => {
+  test('keeps records even if their retention time expired after they were uploaded', async () => {
     const { stage: old } = await withTopic({ 'log.retention.ms': 2 * minuteMs })
     const stage = await successor(old, { 'log.retention.ms': 2 * minuteMs })
     await stage.pass(3 * minuteMs)

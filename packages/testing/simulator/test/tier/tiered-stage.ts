@@ -12,7 +12,7 @@ import { Stage } from '../support/stage.ts'
 export const hour = 3_600_000
 /** Each record written by `fill` gets its own segment. */
 export const tiered = { 'remote.storage.enable': 'true', 'segment.bytes': '1024' }
-/** Only records older than an hour are deleted from the brokers. */
+/** Records are deleted from the brokers only once they are more than an hour old. */
 export const shortLocally = { ...tiered, 'local.retention.ms': String(hour) }
 
 export function startTiered(settings: Readonly<Record<string, string | number>> = {}, nodeCount = 1): Promise<Stage> {

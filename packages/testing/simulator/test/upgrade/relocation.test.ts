@@ -1,6 +1,7 @@
-// Tests the repair of a cluster whose brokers look up keys with masked hashes, although the keys in its internal topics
-// are partitioned as in Kafka. test/interop/placement.test.ts tests the same repair with real Kafka and the second
-// release. That test uses one node and no faults.
+// Tests the repair of a cluster in which the brokers and the internal topics disagree about where keys belong. The
+// brokers use masked hashes to look up keys, but the keys in the internal topics are partitioned the way Kafka
+// partitions them. test/interop/placement.test.ts tests the same repair with real Kafka and the second release. That
+// test uses one node and no faults.
 import { LeaderEpoch, type Random } from '@gregor/base'
 import { partitionFor } from '@gregor/coordinator'
 import { coordinatorVersion, finalizedLevel, internalTopics } from '@gregor/metadata'
@@ -31,8 +32,8 @@ afterEach(() => {
 
 const SEEDS = Number(process.env['RELOCATION_SEEDS'] ?? 1)
 /**
- * As with 50 partitions, most of these 6 partitions swap their keys with another partition. Two partitions keep their
- * keys.
+ * Most of these 6 partitions swap their keys with another partition, which is also what happens with 50 partitions. Two
+ * of the 6 keep their keys.
  */
 const settings = {
   'offsets.topic.num.partitions': 6,
@@ -132,7 +133,7 @@ test.each(Array.from({ length: SEEDS }, (_, index) => index + 1))(
   120_000
 )
 
-test("a dead producer's transaction times out after the repair, which discards its offsets", async () => {
+test("after the repair, a dead producer's transaction times out and its offsets are discarded", async () => {
   const { stage, client } = await start(1)
   await client.createTopic(2)
   // For each of these names, Kafka's hash and the masked hash give different partitions.

@@ -66,7 +66,7 @@ describe('the commit check (C3)', () => {
     expect(() => newHistory().commits('orders-0').readFinally(1)).toThrow(/C3/)
   })
 
-  test('a commit without a response may take effect, but a rejected commit may not', () => {
+  test('a commit that gets no response may take effect, but a rejected commit must not', () => {
     const history = newHistory()
     const commits = history.commits('orders-0')
     commit(history, 1).acked()

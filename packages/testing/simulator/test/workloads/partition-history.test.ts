@@ -101,7 +101,7 @@ describe('during the run, the history', () => {
     expect(violation(() => scenario.read([send], { at: 0 }))).toMatchObject(breaks('P4'))
   })
 
-  test('rejects a definite write failure for a batch that has already been read (P4)', () => {
+  test('rejects a write that is reported to have definitely failed after its batch has already been read (P4)', () => {
     const scenario = new Scenario()
     const send = scenario.send('all')
     scenario.read([send], { at: 0 })
@@ -109,7 +109,7 @@ describe('during the run, the history', () => {
     expect(violation(refuse)).toMatchObject(breaks('P4'))
   })
 
-  test('does not treat an error after the append as a definite failure', () => {
+  test('does not treat an error that occurs after the append as a definite failure', () => {
     const scenario = new Scenario()
     const send = scenario.send('all')
     scenario.history.failed(send, ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND)

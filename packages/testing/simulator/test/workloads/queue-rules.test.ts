@@ -14,7 +14,7 @@ function broken(
 }
 
 describe('Q1: nothing is lost', () => {
-  test('a record must have been accepted, even if the acknowledgement got no response', () => {
+  test('a record must have been accepted, and an acceptance counts even if it got no response', () => {
     expect(broken({}, () => {})).toBe('Q1')
     expect(broken({}, (scenario, job) => scenario.acknowledge(scenario.deliver(job), 'release'))).toBe('Q1')
     expect(broken({}, (scenario, job) => scenario.acknowledge(scenario.deliver(job), 'accept', 'refused'))).toBe('Q1')

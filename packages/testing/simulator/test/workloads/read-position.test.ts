@@ -44,7 +44,7 @@ describe('the fetch response check', () => {
     expect(verdictOn({ errorCode: ErrorCode.OFFSET_OUT_OF_RANGE })).toMatchObject(breaks('B32'))
   })
 
-  test('rejects a divergence from records that were already read (P13)', () => {
+  test('rejects a diverging epoch that would discard records that were already read (P13)', () => {
     expect(verdictOn({ divergingEpoch: { epoch: 1, endOffset: 0 } })).toMatchObject(breaks('P13'))
   })
 

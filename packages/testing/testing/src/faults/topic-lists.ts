@@ -37,7 +37,10 @@ export function scopesOf(api: ApiName): { readonly topic: boolean; readonly part
   return { topic: list !== undefined, partition: list?.partitions !== undefined }
 }
 
-/** Splits a message into the selected topics and partitions and the remainder. An empty part is undefined. */
+/**
+ * Splits a message into two parts. One contains the selected topics and partitions, and the other contains the rest. If
+ * a part would be empty, it is undefined.
+ */
 export function divide(
   message: Message,
   { topics, partitions }: TopicList,
@@ -55,7 +58,10 @@ export function divide(
   return { selected: part(true), others: part(false) }
 }
 
-/** Merges the responses to two parts of a request by appending the lists in `added` to `main`. */
+/**
+ * Merges the responses to the two parts of a request. The lists in `added` are appended to the corresponding lists in
+ * `main`.
+ */
 export function join(main: Message, added: Message): Message {
   const lists = Object.entries(added).filter(([, value]) => Array.isArray(value))
   const joined = lists.map(([name, value]) => [name, joinTopics(listOf(main[name]), listOf(value))])

@@ -22,7 +22,10 @@ export interface DrainOptions {
 
 const POLL_INTERVAL_MS = 2000
 const SAMPLES_MAX = 30
-/** Asking why replicas are stuck makes the controller compute a plan, so the command asks only at this interval. */
+/**
+ * The interval at which the command asks the controller why replicas are stuck. It does not ask more often, because the
+ * controller has to compute a plan for each such request.
+ */
 const REASONS_INTERVAL_MS = 30_000
 /** If all remaining replicas are stuck for this long, an operator has to intervene. */
 const STUCK_TIMEOUT_MS = 30_000

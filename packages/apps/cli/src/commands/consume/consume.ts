@@ -15,7 +15,7 @@ import { startOffsets } from './start-offsets.ts'
 import { ConsumeProgress } from './consume-progress.ts'
 import type { TerminalSession } from '../../terminal-session.ts'
 
-/** The longest that a pending commit is delayed when no records arrive. */
+/** The maximum time that a pending commit is delayed when no records arrive. */
 const POLL_MS = 200
 
 export interface ConsumeOptions extends Omit<PrintOptions, 'terminal'> {

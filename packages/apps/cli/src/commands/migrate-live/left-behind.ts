@@ -54,7 +54,7 @@ export function leftBehind(
     'Offsets and topic ids: records get new offsets, so an offset that is stored outside a consumer group is not valid in Gregor.',
     'Transactions: committed records are copied as non-transactional records, and some are duplicated if MirrorMaker crashes.',
     ...listed('These topic configs, which you can set after the migration:', configs),
-    ...listed('Topic names that end in "heartbeats": the copies are called', renamed),
+    ...listed('Topic names that end in "heartbeats". In Gregor, these topics are named', renamed),
     ...listed('The progress of share groups. Let these groups finish their work in Kafka:', queues)
   ]
 }

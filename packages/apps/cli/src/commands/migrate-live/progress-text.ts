@@ -32,7 +32,7 @@ function nextStep({ runsInKafka, runsInGregor, missingOffsets, lagInKafka, lagIn
 
 function verdict(progress: Progress): string {
   if (isCaughtUp(progress))
-    return 'The mirror has caught up. If the producers have stopped, it is safe to start them in Gregor.'
+    return 'The mirror has caught up. If the producers have stopped, it is safe to restart them against Gregor.'
   return progress.topics.every(isCopied)
     ? 'Move the groups before the producers.'
     : "Producers cannot start in Gregor yet. If the numbers do not decrease, check MirrorMaker's log and look for open transactions."

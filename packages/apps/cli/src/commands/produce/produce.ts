@@ -23,7 +23,7 @@ export interface ProduceOptions extends LineForm {
 
 const acksNumbers = { all: -1, '1': 1, '0': 0 } as const
 
-/** Input up to this size is fully validated before the first record is written. */
+/** If the input is no larger than this, all of it is validated before the first record is written. */
 const holdLimits = { bytesMax: 32 << 20, quietMs: 100 }
 /** The hard limit for the length of a line. */
 const READ_BYTES_MAX = 512 << 20
@@ -118,8 +118,8 @@ async function* queued(session: TerminalSession, writing: Writing): AsyncGenerat
 }
 
 /**
- * Returns the maximum length of a line that can fit in a record, so that input without line breaks can be rejected
- * early. With JSON input or compression, the record size is not known until the line is complete.
+ * Returns the length of the longest line that could fit in a record. This limit allows input that has no line breaks to
+ * be rejected early. With JSON input or compression, the record size is not known until the line is complete.
  */
 function lineBytesMax({ messageBytesMax, options }: Writing): number {
   return options.lines === 'json' || options.compression !== 'none' ? READ_BYTES_MAX : messageBytesMax

@@ -75,7 +75,7 @@ export class RedriveProgress {
   }
 }
 
-/** Waits until the whole log is readable, because the last write of a killed run may still be replicating. */
+/** Waits until the whole log is readable. If an earlier run was killed, its last write may still be replicating. */
 function settledEnd(session: Session, place: TopicPartition): Promise<number> {
   let awaited = Infinity
   return retry(session, async () => {

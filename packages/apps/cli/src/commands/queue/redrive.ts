@@ -33,7 +33,10 @@ export interface RedriveOptions {
   readonly execute?: boolean
 }
 
-/** A dead letter, with the reason if it is skipped. `sentBefore` means that an interrupted run already sent it. */
+/**
+ * A dead letter and, if it is skipped, the reason for skipping it. The reason `sentBefore` means that an earlier run
+ * sent it before being interrupted.
+ */
 interface Planned {
   readonly letter: DeadLetter
   /** Undefined if the dead letter contains no copy of the job and the original record has been deleted. */
@@ -94,7 +97,7 @@ class Redrive {
     this.#deadLetters = deadLetters
     this.#progress = progress
     this.#sources = new SourceRecords(session)
-    // If a job is too large without compression, its original producer must have compressed it.
+    // If a job is too large to send uncompressed, then its original producer must have compressed it.
     this.#producer = new Producer(session, { fallbackCompression: [CompressionCodec.ZSTD, CompressionCodec.GZIP] })
   }
 
@@ -110,8 +113,8 @@ class Redrive {
       if (this.totals.shown.length === 0) await this.#deadLetters.checkMarking()
       await this.#send(chunk)
       add(this.totals, chunk)
-      // If the dead letter of a rejected job cannot be requeued, stop marking dead letters as resent, because later
-      // runs would otherwise skip it. From that point on, the checkpoints are the only record of what was sent.
+      // If the dead letter of a rejected job cannot be requeued, stop marking dead letters as resent. Otherwise, later
+      // runs would skip that dead letter. From this point on, the checkpoints are the only record of what was sent.
       isMarking &&= await this.#requeueRejected(chunk)
       if (isMarking) await this.#deadLetters.markRedriven(chunk.map(({ letter }) => letter))
     }

@@ -129,7 +129,8 @@ export class Worker {
     const running = this.#runInOrder(delivery)
     const [ending] = await Promise.all([running.finally(() => ended.abort()), this.#keepLock(delivery, ended.signal)])
     const tookMs = clock.monotonicMs() - startMs
-    // Check the program before releasing the job. Otherwise this worker would acquire the job again.
+    // Check that the program can be run before releasing the job. Otherwise, a worker with a broken program would
+    // acquire the job again.
     this.#checkProgram(ending)
     this.#report(delivery, { ending, tookMs }, await consumer.acknowledge(delivery.lock, verdictOf(ending)))
   }

@@ -9,7 +9,7 @@ import type { Report } from '../../report.ts'
 
 type Queue = ResultOf<typeof explainQueue>
 
-/** The command explains the first unfinished record in at most this many partitions. */
+/** The maximum number of partitions for which the command explains the first unfinished record. */
 const EXPLAINED_MAX = 3
 
 export async function whyQueue(session: Session, question: InputOf<typeof explainQueue>): Promise<Report> {

@@ -152,7 +152,7 @@ describe('gregor brokers drain', () => {
     ])
   })
 
-  test('reports that the drain will continue after the command is stopped', async () => {
+  test('reports that the drain will keep running even after the command has been stopped', async () => {
     const fake = new FakeCluster()
     fake.onPause = () => fake.stopping.abort()
     const { text, healthy } = await fake.drain()
@@ -168,7 +168,7 @@ describe('gregor brokers drain', () => {
     expect(await fake.drain()).toMatchObject({ text: expect.stringContaining('its drain was stopped'), healthy: false })
   })
 
-  test('gives up when no replica can be moved, and lists each replica with the reason', async () => {
+  test('gives up when no replica can be moved, and explains why for each replica', async () => {
     const fake = new FakeCluster()
     fake.replicas = [[-1, 3], [3]]
     fake.moves = false

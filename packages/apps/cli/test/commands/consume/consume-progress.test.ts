@@ -4,7 +4,7 @@ import { ConsumeProgress } from '../../../src/commands/consume/consume-progress.
 const at = (partition: number, offset: number) => ({ topic: 'shop', partition, offset })
 
 describe('ConsumeProgress', () => {
-  test('counts offsets if the start and end are known, so that compaction gaps count as progress', () => {
+  test('measures progress in offsets if the start and end are known, so that gaps left by compaction count as progress', () => {
     const way = new ConsumeProgress({ start: [at(0, 10), at(1, 0)], ends: [at(0, 30), at(1, 5)] })
     expect(way.total).toBe(25)
     way.reached(at(0, 30), 2)
@@ -12,7 +12,7 @@ describe('ConsumeProgress', () => {
     expect(way.done).toBe(23)
   })
 
-  test('counts printed records if a count is given or if the start offsets come from a group', () => {
+  test('measures progress in printed records if a count is given or if the start offsets come from a group', () => {
     const counted = new ConsumeProgress({ count: 7, start: [at(0, 0)], ends: [at(0, 100)] })
     counted.reached(at(0, 50), 4)
     expect([counted.done, counted.total]).toEqual([4, 7])

@@ -61,7 +61,7 @@ describe('dumping a segment', () => {
     expect(text).toContain('every CRC is correct')
   })
 
-  test('lists the records and the type of each transaction marker', async () => {
+  test('lists the records and shows the type of each transaction marker', async () => {
     const { json, text } = await dump('00000000000000000000.log', segment, true)
     const [data, marker] = json['batches'] as { records: object[] }[]
     expect(data!.records).toEqual([
@@ -99,7 +99,7 @@ describe('dumping an index', () => {
     return bytes
   }
 
-  test('adds the base offset in the file name to each entry, and ignores preallocated space', async () => {
+  test('the base offset from the file name is added to each entry, and preallocated space is ignored', async () => {
     const content = Buffer.concat([offsets([5, 100], [9, 200]), Buffer.alloc(80)])
     const { json, text, healthy } = await dump('00000000000000001000.index', content)
     expect(json).toMatchObject({
@@ -144,7 +144,7 @@ describe('dumping an invalid file', () => {
     await expect(dump(name, Buffer.from('rubbish'))).rejects.toThrow(message)
   })
 
-  test('rejects a missing file and a directory', async () => {
+  test('fails if the file is missing or the path is a directory', async () => {
     await expect(openFile(join(directory, 'none.log'))).rejects.toThrow('none.log: the file does not exist')
     await expect(openFile(directory)).rejects.toThrow('is a directory: specify one of its files')
   })

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals'
 import { timeHeaders } from '../../../src/commands/queue/send.ts'
 import { timeSpan } from '../../../src/program/shared.ts'
 
-test('counts a relative delay from when each job is read, but leaves an absolute time unchanged', () => {
+test('a relative delay starts when each job is read, whereas an absolute time is left unchanged', () => {
   const headersAt = timeHeaders({ delay: 500, expiresAt: '1970-01-01T00:01:00Z' }, 1000)
   expect(headersAt(7000)).toEqual([
     ['deliver-at', '7500'],
@@ -25,6 +25,6 @@ test('rejects a duration without a unit', () => {
   for (const text of ['30', '-1s', '1w', 's', '0s']) expect(() => timeSpan()(text)).toThrow('Expected')
 })
 
-test('rejects a delivery time given in seconds', () => {
+test('rejects a delivery time that is specified in seconds instead of milliseconds', () => {
   expect(() => timeHeaders({ deliverAt: '2000000000' }, 0)).toThrow('like seconds')
 })

@@ -176,7 +176,7 @@ describe('Worker', () => {
     expect(queue).toMatchObject({ said: ['accept 0', 'release 1', 'accept 2'], end: undefined })
   })
 
-  test('acknowledges the running jobs before it fails', async () => {
+  test('acknowledges the jobs that are still running before it exits with an error', async () => {
     const { queue, pass } = working([{ ms: 900 }], { concurrency: 2 })
     await pass(100)
     queue.failure = new Error('no right')

@@ -11,7 +11,10 @@ export interface Host {
   readonly config: NodeConfig
   ready(): void
   serve(node: Pick<GregorNode, 'answer' | 'accept'>): void
-  /** Asks the host for its combined metrics or health, on behalf of a connection that the host passed on. */
+  /**
+   * Asks the host for its combined metrics or health status. The request is made on behalf of a connection that the
+   * host handed over to this process.
+   */
   readonly ask: (url: string) => Promise<AdminResponse>
   /** Disconnects from the host so that this process can exit. */
   leave(): void
@@ -21,7 +24,8 @@ export interface Host {
 export async function joinHost(): Promise<Host | undefined> {
   if (process.send === undefined) return undefined
   const send = (message: FromProcess): void => void process.send?.(message)
-  // After a kill -9, the host may be restarted immediately, so this process must release its ports and directories.
+  // If the host process is killed with kill -9, it may be restarted immediately. This process must therefore release
+  // its ports and directories.
   const onOrphaned = (): void => void process.kill(process.pid, 'SIGKILL')
   process.on('disconnect', onOrphaned)
   const { file, properties } = await new Promise<Extract<ToProcess, { type: 'start' }>>((resolve) => {

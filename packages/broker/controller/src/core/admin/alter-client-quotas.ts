@@ -105,7 +105,7 @@ function changesProblem(entity: QuotaEntity, ops: readonly OpData[]): string | u
   return undefined
 }
 
-/** Returns metadata records for only those values that actually change. */
+/** Returns metadata records only for the values that actually change. */
 function changesOf({ entity, limits }: EntityQuotas, ops: readonly OpData[]): MetadataRecord[] {
   return ops
     .map(({ key, value, remove }) => ({ key, limit: remove ? undefined : value }))

@@ -51,7 +51,8 @@ export function alterPartitionReassignments(
       const rules = topicRules(state.image, state.config)
       return (wanted) => {
         const name = `${wanted.topic}-${wanted.partition}`
-        // Reject a partition that is listed twice, because the image does not reflect the first change yet.
+        // Reject a partition that is listed twice, because the image does not yet reflect the change from its first
+        // entry.
         const moved = named.has(name)
           ? reject(ErrorCode.INVALID_REQUEST, `The request contains ${name} more than once.`)
           : reassign(state, wanted, { rules, mayChangeFactor: allowReplicationFactorChange })
@@ -103,7 +104,10 @@ function reassign(state: ControllerState, { topic: name, partition: index, repli
   return move(state, partition, { original, target }, rules)
 }
 
-/** A broker that is down can keep its replica. Adding a replica to it would block the reassignment forever. */
+/**
+ * A broker that is down can keep a replica that it already has. However, assigning a new replica to that broker would
+ * block the reassignment forever.
+ */
 function targetProblem(
   { image }: ControllerState,
   target: readonly BrokerId[],

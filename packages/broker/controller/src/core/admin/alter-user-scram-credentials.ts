@@ -40,7 +40,9 @@ export function alterUserScramCredentials(
   return { records, response: { results } }
 }
 
-/** Creates the cluster secret along with the first user. Brokers use the secret in their responses to unknown users. */
+/**
+ * Creates the cluster secret when the first user is created. Brokers use the secret when they respond to unknown users.
+ */
 export function scramSecretRecords(
   { image }: Pick<ControllerState, 'image'>,
   { random }: Pick<OperationContext, 'random'>

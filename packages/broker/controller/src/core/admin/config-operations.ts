@@ -7,7 +7,10 @@ import { refusal, type Refusal, reject } from '../outcome.ts'
 /** Kafka's AlterConfigOp codes. */
 const Operation = { set: 0, delete: 1, append: 2, subtract: 3 } as const
 
-/** Returns the new explicit value, or undefined if it is deleted. An append adds to the effective value, `inForce`. */
+/**
+ * Returns the config's new explicit value, or undefined if the operation deletes the config. An APPEND operation adds
+ * to the config's effective value, which `inForce` returns.
+ */
 export function changeOf(
   { name, configOperation, value }: AlterableConfig,
   key: ConfigKey | undefined,

@@ -122,7 +122,10 @@ export interface ConfigChange {
   readonly warning: string | undefined
 }
 
-/** Validates the new configs, and returns the records that replace the resource's configs with `after`. */
+/**
+ * Validates the new configs in `after`, and returns the records that apply them in place of the resource's current
+ * configs.
+ */
 export function configChange(
   state: ControllerState,
   resource: ConfigResource,
@@ -131,7 +134,8 @@ export function configChange(
   const { resourceType, resourceName } = resource
   const before = state.image.configOverrides(resourceType, resourceName)
   const changed = new Map([...after].filter(([key, value]) => before.get(key) !== value))
-  // Broker configs are validated individually. The configs of other resources are also checked against each other.
+  // Each broker config is validated in isolation. For other resource types, the configs are also checked against each
+  // other.
   const checked = kind.check(state, resourceType === ConfigResourceType.broker ? changed : after)
   if (!checked.ok) return reject(ErrorCode[checked.error.code], checked.error.message)
   const own = resourceType === ConfigResourceType.broker && resourceName !== ''

@@ -34,9 +34,9 @@ import { newPartition } from './new-partition.ts'
 import { assignReplicas, manualReplicas, type Replicas } from './replica-assignment.ts'
 
 /**
- * CreateTopics (19): creates each topic atomically and independently. If the request is retried after a controller
- * change, it has the same `requestId` (undefined if the forwarding broker does not send one). If a topic's id shows
- * that an earlier attempt created the topic, the response reports success for it.
+ * CreateTopics (19): creates each topic atomically and independently. A request that is retried after a controller
+ * change keeps the same `requestId`. The `requestId` is undefined if the forwarding broker does not send one. If a
+ * topic's id shows that an earlier attempt created the topic, the response reports success for that topic.
  */
 export function createTopics(request: CreateTopicsRequest, requestId?: string): Operation<CreateTopicsResponseInput> {
   const twice = repeated(request.topics.map((topic) => topic.name))
@@ -65,7 +65,10 @@ export function createTopics(request: CreateTopicsRequest, requestId?: string): 
 
 interface TopicContext extends OperationContext {
   readonly recordsLeft: number
-  /** The topic names in this request, by collision key. Two names in the same request can also collide. */
+  /**
+   * The topic names in this request, indexed by collision key. A name can collide not only with an existing topic, but
+   * also with another name in the same request.
+   */
   readonly taken: ReadonlyMap<string, string>
   /** The id that this request assigns to the topic, or undefined for a random id. */
   readonly ownId: TopicId | undefined

@@ -102,7 +102,10 @@ export function expireDelegationToken(
   }
 }
 
-/** Returns the token with this HMAC, or the reason why the client cannot change it. */
+/**
+ * Returns the token that has this HMAC. If the client cannot change the token, returns an error code that gives the
+ * reason.
+ */
 function usableToken(
   { image, config }: ControllerState,
   { hmac, principal, nowMs }: { readonly hmac: Buffer; readonly principal: string; readonly nowMs: number }

@@ -18,11 +18,14 @@ export interface QuorumState {
   /** True if the directory has never belonged to a quorum. False if its metadata log was lost. */
   readonly empty: boolean
   readonly directoryId: string
-  /** The initial voters of the quorum. Empty if the node joined later or has no log. */
+  /** The initial voters of the quorum. Empty if the node joined the quorum later, or if it has no log. */
   readonly firstVoters: readonly QuorumMember[]
   /** The members in the node's applied metadata, if any. Here, `voter` means that a member is currently a voter. */
   readonly members: readonly QuorumMember[]
-  /** The voters that the node would bootstrap a quorum with. Empty if unknown or if the node's version is older. */
+  /**
+   * The voters that the node would use to bootstrap a quorum. Empty if they are unknown, or if the node runs an older
+   * version.
+   */
   readonly founders: readonly BrokerId[]
   /** The end position of the node's copy of Kafka's metadata. Set if the node was migrated from a Kafka controller. */
   readonly kafkaPosition?: KafkaPosition | undefined
@@ -34,7 +37,7 @@ export interface QuorumState {
   readonly leads?: boolean
 }
 
-/** Describes a node that has no metadata log, and lists the voters from its config. */
+/** A node that has no metadata log, along with the voters that its config specifies. */
 export interface BootstrappingNode {
   readonly nodeId: BrokerId
   readonly directoryId: string
@@ -45,7 +48,10 @@ export interface BootstrappingNode {
    * used, the quorum starts only when all nodes agree on the voters.
    */
   readonly mustAgree: boolean
-  /** True if the node once had a metadata log. A quorum already exists, so the node must never bootstrap one. */
+  /**
+   * True if the node had a metadata log in the past. In that case, a quorum already exists, so the node must never
+   * bootstrap a new one.
+   */
   readonly lost: boolean
 }
 
@@ -61,11 +67,12 @@ export type BootstrapDecision =
   | { readonly type: 'join' }
 
 /**
- * Decides how a node without a metadata log joins the quorum. The node must not simply start voting, because it may
- * have voted and acknowledged entries from a directory that is now lost. For this reason, the quorum starts only after
- * all voters have reported twice that they are empty. This proves that, at some moment between the two rounds, none of
- * these directories had voted or acknowledged anything. One round is not enough, because node A could respond and then
- * start a quorum with node B, and B could then respond from a new directory.
+ * Decides how a node without a metadata log joins the quorum. The node must not simply start voting. It may previously
+ * have used a directory that is now lost, and it may have cast votes and acknowledged entries with that directory. For
+ * this reason, the quorum starts only after every voter has reported in two separate rounds that its directory is
+ * empty. This proves that there was a moment between the two rounds at which none of these directories had been used to
+ * vote or to acknowledge anything. One round is not enough, because node A could respond and then start a quorum with
+ * node B, and B could then respond from a new directory.
  */
 export function decideBootstrap(
   self: BootstrappingNode,

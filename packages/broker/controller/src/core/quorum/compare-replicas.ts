@@ -5,7 +5,10 @@ import type { ReportedLogEnds } from '../broker-sessions.ts'
 import { changePartition } from '../partition-change.ts'
 import type { ControllerState } from '../state.ts'
 
-/** How long to wait for a broker after the first report arrives, depending on its state during the recovery. */
+/**
+ * How long to wait for a broker, measured from the arrival of the first report. The timeout depends on the state that
+ * the broker was in during the recovery.
+ */
 const waitMs = { surviving: 120_000, unknown: 10_000, empty: 0, checked: 0 }
 
 /**
@@ -37,7 +40,10 @@ export function compareReplicas({ image, sessions }: ControllerState, nowMs: num
   return [...records, replicasComparedRecord()]
 }
 
-/** Returns undefined if no electable replica has reported its log, because the others may lack acknowledged records. */
+/**
+ * Returns undefined if no electable replica has reported its log, because replicas that are not electable may be
+ * missing acknowledged records.
+ */
 function longestLogs(
   { replicas, isr, elr, lastKnownElr }: PartitionImage,
   endOf: (broker: BrokerId) => LogEnd | undefined

@@ -3,16 +3,16 @@ import type { QuorumMember } from '@gregor/metadata'
 import type { QuorumState } from './bootstrap.ts'
 
 export type KafkaMetadataChoice =
-  /** Either the quorum was not migrated from Kafka, or most voters already have the metadata. */
+  /** Either the quorum was not migrated from Kafka, or a majority of the voters already have the metadata. */
   | { readonly type: 'none' }
   | { readonly type: 'wait'; readonly why: string }
   | { readonly type: 'newest'; readonly nodeId: BrokerId }
 
 /**
  * Chooses the copy of Kafka's metadata that all initial voters start from. Kafka's nodes stop one at a time, so the
- * copies end at different offsets. The copy that would win a Kafka Raft election contains every committed record. Kafka
- * would also have committed any additional records in that copy. Each voter queries all the other voters and makes the
- * same choice.
+ * copies end at different offsets. The copy that would win a Kafka Raft election contains every committed record. If
+ * that copy also contains uncommitted records, Kafka would have committed those too. Each voter queries all the other
+ * voters and makes the same choice.
  */
 export function chooseKafkaMetadata(
   self: Pick<QuorumState, 'nodeId' | 'kafkaPosition'>,

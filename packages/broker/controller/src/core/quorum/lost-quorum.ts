@@ -6,7 +6,7 @@ import type { QuorumState } from './bootstrap.ts'
 export const recoveryAdvice =
   'run `gregor recover-quorum FILE --dry-run` with the server.properties of a controller that still has its metadata log'
 
-/** A recovery raises the term by at least this much. Ordinary elections never raise it that far. */
+/** A recovery raises the term by at least this much. Ordinary elections never raise the term by such a large amount. */
 export const TERMS_SKIPPED_BY_RECOVERY = 1_000_000
 
 /**
@@ -30,7 +30,10 @@ export function hasLostLog(image: Image, state: QuorumState): boolean {
   return !hasLog(state) || (state.applied !== undefined && state.applied.index < image.appliedIndex)
 }
 
-/** Explains why no leader could be elected even if all voters were running, if the responses reveal the reason. */
+/**
+ * Explains why the quorum could not elect a leader even with all voters running. Returns undefined if the responses do
+ * not reveal such a reason.
+ */
 export function whyQuorumIsLost(
   image: Image,
   voters: readonly BrokerId[],

@@ -22,13 +22,13 @@ export type MembershipStep =
 
 const done: MembershipStep = { type: 'done' }
 
-/** A node that wants to join, with its current directory. */
+/** Describes a node that wants to join the quorum, including its current directory ID. */
 export interface JoiningNode {
   readonly nodeId: BrokerId
   readonly directoryId: string
   readonly host: string
   readonly port: number
-  /** True if the node has applied the record that contains this directory. */
+  /** True if the node has applied the metadata record that contains this directory id. */
   readonly caughtUp: boolean
   /** True if the node offers to replace a removed voter. */
   readonly fillsVacancy?: boolean
@@ -69,8 +69,8 @@ export interface VoterKey {
 }
 
 /**
- * Returns the next step for marking a member as a voter, or 'done' if it is already marked. The member starts voting
- * after it has caught up and requested promotion. A node that is not yet a member must join first.
+ * Returns the next step for marking a member as a voter, or 'done' if the member is already marked. The member starts
+ * voting once it has caught up and has asked to be promoted. A node that is not yet a member must join first.
  */
 export function nextAddVoterStep(view: QuorumView, key: VoterKey): MembershipStep {
   const { conf, members } = view
@@ -82,16 +82,16 @@ export function nextAddVoterStep(view: QuorumView, key: VoterKey): MembershipSte
     return refused(ErrorCode.VOTER_NOT_FOUND, message)
   }
   if (member.directoryId !== directoryId) {
-    const message = `Node ${nodeId} is a member with directory ${member.directoryId}, not ${directoryId}`
+    const message = `Node ${nodeId} is a member, but its directory id is ${member.directoryId}, not ${directoryId}`
     return refused(ErrorCode.INVALID_VOTER_KEY, message)
   }
   return member.voter ? done : recordedAsVoter(view, member)
 }
 
 /**
- * Returns the next step in removing a voter. A live node remains a learner, because its broker needs the metadata. The
- * node is removed from the Raft voters before its member record is changed, so it becomes a voter again if the removal
- * is interrupted.
+ * Returns the next step in removing a voter. If the node is still alive, it stays on as a learner, because its broker
+ * needs the metadata. The node is removed from the Raft voters before its member record is changed. As a result, the
+ * node becomes a voter again if the removal is interrupted.
  */
 export function nextRemoveVoterStep(
   { conf, members }: QuorumView,
@@ -139,7 +139,9 @@ function recorded(member: QuorumMember): MembershipStep {
   return { type: 'record', record: { type: 'quorumMember', member } }
 }
 
-/** A new voter replaces a removed voter if there is one. A removed voter with the same id is replaced first. */
+/**
+ * If a removed voter has left a vacancy, the new voter fills it. A vacancy with the new voter's own id is preferred.
+ */
 function recordedAsVoter({ vacancies = [] }: QuorumView, member: QuorumMember): MembershipStep {
   const filled = vacancies.includes(member.nodeId) ? member.nodeId : vacancies[0]
   const record: MetadataRecord = { type: 'quorumMember', member: { ...member, voter: true } }

@@ -22,8 +22,8 @@ export interface MetadataCopy extends LogPosition {
 }
 
 /**
- * The lost voters may have assigned numbers that are not in any surviving copy, so a recovery skips far ahead. Epochs
- * have 31 bits, which is enough for 2,000 recoveries.
+ * The lost voters may have assigned numbers that do not appear in any surviving copy, so a recovery advances each
+ * counter by a large amount. Epochs have 31 bits, which is enough for 2,000 recoveries.
  */
 const skipped = {
   epochs: 1_000_000,
@@ -52,7 +52,7 @@ export function isNewer(one: LogPosition, other: LogPosition): boolean {
   return one.term === other.term ? one.index > other.index : one.term > other.term
 }
 
-/** A partition whose acknowledged records are not known to be complete on any surviving broker. */
+/** A partition for which no surviving broker is known to have all of the acknowledged records. */
 export interface PartitionAtRisk {
   readonly topic: string
   readonly partition: number

@@ -25,7 +25,10 @@ export function vacancies(image: Image): BrokerId[] {
   return ids.filter((id) => !isVoter(image, id))
 }
 
-/** Notes that an unregistered voter needs a replacement. An even voter count means that it was already replaced. */
+/**
+ * Records that a voter needs a replacement because its broker was unregistered. If the number of voters is even, the
+ * voter has already been replaced.
+ */
 export function openVacancy(image: Image, nodeId: BrokerId): ConfigRecord[] {
   if (!isVoter(image, nodeId)) return []
   const voters = [...image.quorumMembers.values()].filter(({ voter }) => voter)

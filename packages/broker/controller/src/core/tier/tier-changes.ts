@@ -44,7 +44,10 @@ export function beginTerm({ image, config }: ControllerState, { random, index }:
   return termRecords(image, Buffer.from(random.bytes(8)).toString('hex'), index)
 }
 
-/** Ensures that a topic's objects are never deleted and restored concurrently. Responds with undefined on success. */
+/**
+ * Ensures that a topic's objects are never being deleted and restored at the same time. The response is undefined on
+ * success.
+ */
 export function changeTier(change: TierChange): Operation<Refusal | undefined> {
   return (state, context) => {
     const decided = decide(state, change, context)

@@ -63,11 +63,14 @@ export function tierOfTopic(state: ControllerState, name: string, configs: Confi
   }
   const raised = raiseFeature(state, gregorVersion, TIER_LEVEL)
   if ('code' in raised) return err(raised)
-  // From now on, objects that are uploaded late belong to the topic again.
+  // From now on, any objects whose uploads finish late are treated as part of the topic again.
   return ok(leftover ? [...raised, leftoverRecord(topicId, undefined)] : raised)
 }
 
-/** Finds a partition in which every replica might still treat tiering as enabled and try to read from the bucket. */
+/**
+ * Finds a partition whose replicas might all still assume that tiering is enabled. Such replicas could try to read from
+ * the bucket.
+ */
 export function unawarePartition({ image }: ControllerState, topicId: TopicId): number | undefined {
   return image.topics.get(topicId)?.partitions.find(({ leader }) => leader === NO_BROKER)?.partition
 }
@@ -86,7 +89,7 @@ function enablingProblem(state: ControllerState, name: string, configs: Configs)
     .find((problem) => problem !== undefined)
 }
 
-/** Brokers that are down are ignored, because they will not be able to start without a bucket. */
+/** Brokers that are down are ignored. If such a broker has no bucket configured, it will not be able to start. */
 function nodeWithoutBucket({ image, memberFeatures }: ControllerState): BrokerId | undefined {
   const broker = [...image.brokers.values()].find(({ fenced, features }) => !fenced && lacksBucket(features))
   const controllers = [...image.quorumMembers.keys()].filter((id) => !image.brokers.has(id))
@@ -127,7 +130,7 @@ const problemsWith = (sources: BrokerConfigSources): ((overrides: Configs) => { 
 const tieredNames = ({ image }: ControllerState): string[] =>
   Array.from(image.topics.values(), ({ name }) => name).filter((name) => isTieredTopic(image, name))
 
-/** Returns this node and the brokers that have their own defaults. */
+/** Returns the ids of this node and of every broker that has its own config defaults. */
 function nodesOf({ image, config }: ControllerState): BrokerId[] {
   const hasOwn = (id: BrokerId): boolean => image.configOverrides(ConfigResourceType.broker, String(id)).size > 0
   return [config.values['node.id'] as BrokerId, ...[...image.brokers.keys()].filter(hasOwn)]

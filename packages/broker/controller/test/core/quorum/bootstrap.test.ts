@@ -41,7 +41,7 @@ describe('a node that lost its metadata log', () => {
     expect(decideBootstrap({ ...lost, voters: [id(3)] }, said())).toEqual({ type: 'wait', missing: [] })
   })
 
-  test('joins the nodes that know the quorum', () => {
+  test('joins the existing quorum if other nodes know its members', () => {
     const members = [member(1, 'a'), member(2, 'b'), member(3, 'old')]
     expect(decideBootstrap(lost, said([1, knows(members)]))).toEqual({ type: 'join' })
   })
@@ -57,7 +57,7 @@ describe('a node whose directory has no metadata log', () => {
     expect(decideBootstrap(self, said([1, empty('a')]))).toEqual({ type: 'wait', missing: [2] })
   })
 
-  test('bootstraps with the others once all have reported twice that they are empty', () => {
+  test('bootstraps together with the other nodes after all of them have reported in two rounds that they are empty', () => {
     const responses = said([1, empty('a')], [2, empty('b')])
     expect(decideBootstrap(self, responses)).toEqual({ type: 'confirm', directoryIds: directories('1a 2b 3c') })
     expect(decideBootstrap(self, responses, directories('1a 2b 3c'))).toEqual({
@@ -83,7 +83,7 @@ describe('a node whose directory has no metadata log', () => {
     expect(decideBootstrap(self, said([1, knows(firstVoters)]))).toEqual({ type: 'late', firstVoters: [] })
   })
 
-  test('joins the quorum if the quorum already lists it as a voter or learner with a different directory', () => {
+  test('joins the quorum if it is already listed there as a voter or learner, but with a different directory', () => {
     const join = { type: 'join' }
     expect(decideBootstrap(self, said([1, knows([member(1, 'a'), member(3, 'old')])], [2, empty('b')]))).toEqual(join)
     expect(decideBootstrap(self, said([1, knows([], [member(1, 'a'), member(3, 'old')])]))).toEqual(join)

@@ -123,7 +123,7 @@ describe('a joining node', () => {
 describe('an operator', () => {
   const key = (nodeId: number, directoryId: string) => ({ nodeId: id(nodeId), directoryId })
 
-  test('can make a member a voter, which takes effect when the member requests promotion', () => {
+  test('can make a member a voter, and the change takes effect when the member requests promotion', () => {
     const world = { ...three(), learners: [4], members: [...three().members, member(4, 'd', false)] }
     expect(steps(world, (now) => nextAddVoterStep(now, key(4, 'd')))).toEqual(['record 4 d voter'])
     expect(steps(world, (now) => nextJoinStep(now, joiner(4, 'd', true)))).toEqual(['addVoter 4'])
@@ -138,7 +138,7 @@ describe('an operator', () => {
     expect(add(4, 'x')).toEqual([`refused ${ErrorCode.INVALID_VOTER_KEY}`])
   })
 
-  test('can remove a voter, which becomes a learner if it is alive and is forgotten if it is dead', () => {
+  test('can remove a voter; a live voter becomes a learner, and a dead voter is forgotten', () => {
     const remove = (world: World, alive: boolean) =>
       steps(world, (now) => nextRemoveVoterStep(now, { ...key(3, 'c'), alive }))
     expect(remove(three(), true)).toEqual(['addLearner 3', 'record 3 c'])

@@ -31,7 +31,10 @@ export interface Member {
   assignment: Buffer
   awaitingJoin: RequestId<JoinGroupResponse> | undefined
   awaitingSync: RequestId<SyncGroupResponse> | undefined
-  /** True until the first JoinGroup completes. A new member can expire while it waits, as its client may be gone. */
+  /**
+   * True until the member's first JoinGroup completes. A new member can expire while it is waiting, because its client
+   * may be gone.
+   */
   isNew: boolean
   /**
    * The epoch that the member had before its consumer group was downgraded. Set only if that epoch differs from the

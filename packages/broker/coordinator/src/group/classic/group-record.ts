@@ -11,7 +11,10 @@ import {
 import { addMember } from './members.ts'
 import { computeSubscribedTopics } from './protocols.ts'
 
-/** Builds the group's record. It contains the members' current assignments, unless `assignmentOf` provides new ones. */
+/**
+ * Builds the group's record. The record contains the members' current assignments, unless `assignmentOf` provides new
+ * ones.
+ */
 export function groupMetadataRecord(
   group: ClassicGroup,
   assignmentOf: (member: Member) => Buffer = (member) => member.assignment

@@ -47,7 +47,10 @@ export function join(context: GroupContext, input: JoinInput): void {
   else joinKnownMember(context, group, input)
 }
 
-/** A group that has no members resumes at its stored generation, even if a tombstone for the group is pending. */
+/**
+ * If a group has no members, it continues from its stored generation. This applies even if a tombstone for the group is
+ * pending.
+ */
 function getOrCreateGroup(context: GroupContext, groupId: string): ClassicGroup {
   const known = context.state.classicGroups.get(groupId)
   if (known !== undefined) return known

@@ -12,7 +12,10 @@ export function supportsProtocols(
   return protocols.some(({ name }) => (group.protocolCounts.get(name) ?? 0) === group.members.size)
 }
 
-/** Each member votes for its preferred protocol among those that all members support. Ties go to the earliest vote. */
+/**
+ * Each member votes for the protocol that it prefers, out of the protocols that all members support. If there is a tie,
+ * the protocol that received a vote first wins.
+ */
 export function selectProtocol(group: ClassicGroup): string {
   const votes = new Map<string, number>()
   for (const { protocols } of group.members.values()) {

@@ -25,8 +25,8 @@ export function cancelSession(context: GroupContext, member: Member): void {
 
 /**
  * Called when a member's session timer fires. Returns true if the session has expired. A member sends no heartbeats
- * while it waits for a rebalance, so its session is suspended until it gets a response. This does not apply to a new
- * member, because the client may have abandoned its request.
+ * while it waits for a rebalance, so its session is suspended until it gets a response. The session of a new member is
+ * not suspended, because the client may have abandoned its request.
  */
 export function hasSessionExpired(context: GroupContext, group: ClassicGroup, member: Member): boolean {
   member.sessionTimer = undefined

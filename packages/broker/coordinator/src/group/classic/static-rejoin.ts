@@ -20,7 +20,10 @@ interface Replacement {
   readonly requestId: JoinInput['requestId']
   /** The old member. It is restored if the log rejects the change. */
   readonly replaced: Pick<Member, 'memberId' | 'protocols' | 'sessionTimeoutMs' | 'rebalanceTimeoutMs'>
-  /** The previous leader's id. Sending it makes a client act as a follower if it cannot skip assignment (KIP-814). */
+  /**
+   * The id of the previous group leader. If a client does not support skipping the assignment (KIP-814), it is sent
+   * this id so that it acts as a follower.
+   */
   readonly leaderBefore: string
   readonly canSkipAssignment: boolean
 }

@@ -17,7 +17,10 @@ export const sessionTimeoutOf = (
 export const heartbeatIntervalMs = (context: GroupContext, groupId: string): number =>
   groupSetting(context, groupId, 'heartbeat.interval.ms')
 
-/** Returns the group's `consumer.…` override, clamped to the broker's limits, or else `group.consumer.…`. */
+/**
+ * Returns the group's `consumer.…` override, clamped to the broker's limits. If the group has no override, returns the
+ * broker's `group.consumer.…` setting.
+ */
 function groupSetting({ settings, cluster }: GroupContext, groupId: string, name: Setting): number {
   const own = cluster.overrides(groupId).get(`consumer.${name}`)
   if (own === undefined || !Number.isInteger(Number(own))) return settings[`group.consumer.${name}`]

@@ -66,7 +66,7 @@ export class ConsumerGroup {
     return this.value.committed(ONLY) !== undefined
   }
 
-  /** True if the group is deleted and a rollback would not restore it. */
+  /** True if the group has been deleted and would not be restored by a rollback. */
   get isVacant(): boolean {
     return [this.value, this.targetEpochs, this.members, this.current, this.target, this.regexes].every(
       (map) => map.isVacant
@@ -102,7 +102,7 @@ export class ConsumerGroup {
     return this.owners.get(ownerKey(topicId, partition))
   }
 
-  /** The group state, including uncommitted records. */
+  /** The group state, taking uncommitted records into account. */
   get state(): ConsumerStateName {
     const members = Array.from(this.members.keys(), (memberId) => this.currentOf(memberId))
     return stateOf(members, this.epoch, this.targetEpoch)

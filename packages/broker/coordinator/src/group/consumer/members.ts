@@ -48,9 +48,9 @@ export function identify(
 }
 
 /**
- * A joining member owns no partitions yet. An existing member may join again, for example after being fenced. It then
- * keeps its assignment. A static member replaces its previous instance once that instance has left. If the previous
- * instance used the classic protocol, it is replaced immediately, because classic static members do not announce that
+ * A joining member owns no partitions yet. An existing member may join again, for example after being fenced. In that
+ * case, it keeps its assignment. A static member replaces its previous instance once that instance has left. A previous
+ * instance that used the classic protocol is replaced immediately, because classic static members do not announce that
  * they are leaving.
  */
 function identifyJoining(

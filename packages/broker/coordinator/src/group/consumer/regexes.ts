@@ -14,7 +14,8 @@ interface UpdatedRegexes {
 /**
  * Updates the set of topics that match the group's regular expressions. Called after `member` has changed. A new
  * expression is matched against all topics. An existing expression is matched only against topics that were created or
- * deleted. A topic can match only if this member is authorized to see it. Unused expressions are deleted.
+ * deleted since the last update. A topic can match only if this member is authorized to see it. Unused expressions are
+ * deleted.
  */
 export function updateRegexes(
   context: GroupContext,

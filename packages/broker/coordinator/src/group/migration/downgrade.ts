@@ -63,7 +63,8 @@ function classicGroupOf(context: GroupContext, group: ConsumerGroup, members: Me
   classic.protocolName = selectProtocol(classic)
   classic.subscribedTopics = computeSubscribedTopics(classic)
   for (const member of classic.members.values()) {
-    // Use the partitions that the member owns. Other members may still own parts of its target assignment.
+    // Use the partitions that this member currently owns. Some partitions in its target assignment may still be owned
+    // by other members.
     const { memberEpoch, assigned, pendingRevocation } = group.currentOf(member.memberId)
     const metadata = metadataOf(member, classic.protocolName)
     member.assignment = encodeAssignment(union(assigned, pendingRevocation), metadata, context.cluster.topics)

@@ -10,7 +10,10 @@ import type { GroupContext } from '../context.ts'
 import { dissolveClassicGroup } from './dissolve.ts'
 import { downgradeGroup, shouldDowngrade } from './downgrade.ts'
 
-/** True if a static classic member replaces the last member that uses the consumer protocol, causing a downgrade. */
+/**
+ * True if the joining static classic member would replace the group's last consumer-protocol member. That replacement
+ * downgrades the group.
+ */
 export function takesOverFromLast(context: GroupContext, group: ConsumerGroup, request: JoinGroupRequest): boolean {
   const owner = ownerOf(group, request)
   if (owner === undefined || group.members.get(owner)!.classicMemberMetadata !== null) return false
@@ -50,7 +53,10 @@ export function replaceConsumerGroup(context: GroupContext, group: ConsumerGroup
   })
 }
 
-/** If the log rejected the deletion of the consumer group, removes the classic group that replaced it. */
+/**
+ * If the log rejected the deletion of a consumer group, this removes the classic group that had replaced that consumer
+ * group.
+ */
 function onConsumerGroupReplaced(context: GroupContext, groupId: string, errorCode: number): void {
   const group = context.state.consumerGroups.get(groupId)
   if (group === undefined) context.state.consumerSoftState.delete(groupId)

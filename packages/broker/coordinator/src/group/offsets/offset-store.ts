@@ -26,7 +26,7 @@ export class OffsetStore {
     return this.groups.get(group)?.get(topic)?.committed(partition)
   }
 
-  /** Whether the group has any offsets, including those whose records are not committed to the log yet. */
+  /** Whether the group has any offsets. This includes offsets whose records have not been committed to the log yet. */
   hasAny(group: string): boolean {
     for (const partitions of this.topicsOf(group).values()) if (partitions.size > 0) return true
     return false

@@ -39,15 +39,15 @@ export class PendingOffsets {
     return this.counts.has(group)
   }
 
-  /** Whether an open transaction may change an offset. */
+  /** Whether an open transaction has a pending commit that might change this offset. */
   has(key: OffsetKey): boolean {
     return this.counts.get(key.group)?.has(partitionText(key)) === true
   }
 
   /**
-   * Whether a partition's committed offset may still change. This is the case from the time that an offset becomes
-   * pending until the transaction marker is committed to the log. The producer may learn that its transaction succeeded
-   * before the marker is committed.
+   * Whether a partition's committed offset may still change. It may change from the time an offset becomes pending
+   * until the transaction marker is committed to the log. The producer may learn that its transaction succeeded even
+   * though the marker has not been committed yet.
    */
   isUndecided(key: OffsetKey): boolean {
     return this.has(key) || this.counts.committed(key.group)?.has(partitionText(key)) === true

@@ -21,7 +21,7 @@ export function commitTransactionalOffsets(
 
 /**
  * A producer may commit on behalf of a specific member (KIP-447). That member must belong to the current generation. If
- * no member is specified, producers are fenced only by their transactional id.
+ * no member is specified, the transactional id is the only means of fencing the producer.
  */
 function validate(context: GroupContext, request: TxnOffsetCommitRequest): ErrorCode {
   const { groupId, memberId, groupInstanceId, generationIdOrMemberEpoch: generation } = request

@@ -6,7 +6,7 @@ import { shareConfigOf } from './config.ts'
 import type { ShareRecord } from './records.ts'
 import type { ShareGroup } from './share-group.ts'
 
-/** The maximum number of assigned partitions per append. This many partitions easily fit in one batch. */
+/** The maximum number of assigned partitions per append. A single batch can easily hold this many partitions. */
 const PARTITIONS_PER_APPEND_MAX = 50_000
 const RETRY_MS_MIN = 250
 const RETRY_MS_MAX = 10_000

@@ -32,7 +32,10 @@ export function deletionFailures({ calls, outcomes }: FinishedDeletion): Readonl
   return new Map(byTopic.filter(([, { errorCode }]) => errorCode !== ErrorCode.NONE))
 }
 
-/** Returns records that remove each topic whose state is fully deleted. For other topics, the deletion is retried. */
+/**
+ * Returns the records that remove the topics whose state has been fully deleted. The deletion is retried for the
+ * remaining topics.
+ */
 export function recordsAfterDeletion(
   context: GroupContext,
   group: ShareGroup,

@@ -64,7 +64,10 @@ function changeRecords({ cluster }: GroupContext, group: string, { member: chang
   return [...records, { type: 'share-member', group, member, value }]
 }
 
-/** Returns the members after a change is applied, and the initialized partitions of their topics. */
+/**
+ * Returns the members that the group will have after a change is applied. Also returns the initialized partitions of
+ * the topics that those members subscribe to.
+ */
 function assignorInput(
   { cluster: { topics } }: GroupContext,
   group: ShareGroup,

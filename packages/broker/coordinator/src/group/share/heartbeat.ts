@@ -39,15 +39,15 @@ function stay(context: GroupContext, group: ShareGroup, input: ShareHeartbeatInp
   const next = admit(context, group, { memberId, value: member })
   const isWaiting = isMissingStates(context, group, member)
   if (isWaiting) planUpkeep(context, groupId)
-  // Hold the response while the states are being initialized. Otherwise the member would have to wait a full heartbeat
-  // interval for its partitions.
+  // Hold the response while the share partition states are being initialized. Otherwise, the member would have to wait
+  // a full heartbeat interval to get its partitions.
   if (isWaiting && subscribedTopicNames !== null && soft.failure === undefined && !soft.held.has(memberId)) {
     holdResponse(context, input)
     if (next !== undefined) appendShareChange(context, groupId, next.records)
   } else respondToMember(context, group, input, { member, next })
 }
 
-/** Returns the next group epoch if the member is new or has changed. */
+/** Returns the next group epoch if the member is new or if an existing member has changed. */
 function admit(
   context: GroupContext,
   group: ShareGroup,

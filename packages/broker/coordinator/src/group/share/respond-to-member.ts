@@ -15,7 +15,10 @@ import type { ShareGroup } from './share-group.ts'
 
 /** The maximum time for which a response is delayed while the member's partitions are being initialized. */
 const HOLD_MS_MAX = 2000
-/** The heartbeat interval that a member gets if its partitions are still uninitialized after the maximum wait. */
+/**
+ * The heartbeat interval to give a member whose partitions are still uninitialized after the response has been delayed
+ * for the maximum time.
+ */
 const WAITING_INTERVAL_MS = 500
 
 /** Whether any of the member's topics has partitions that cannot be assigned yet. */
@@ -26,7 +29,10 @@ export function isMissingStates({ cluster }: GroupContext, { states }: ShareGrou
   })
 }
 
-/** Moves a member to its target assignment. Responds once that is committed. `next` is set if the member changed. */
+/**
+ * Moves a member to its target assignment, and responds once the new assignment is committed. `next` is set if the
+ * member has changed.
+ */
 export function respondToMember(
   context: GroupContext,
   group: ShareGroup,

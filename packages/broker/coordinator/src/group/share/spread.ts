@@ -1,6 +1,6 @@
 /**
- * Puts each item into one of `binCount` bins, so that bin sizes differ by at most one. `before` lists each item's
- * previous bins. An item stays in a previous bin if that bin has space. Returns the bin of each item.
+ * Puts each item into one of `binCount` bins, so that bin sizes differ by at most one. `before` lists the bins that
+ * each item was in previously. An item stays in one of those bins if the bin has space. Returns the bin of each item.
  */
 export function spread(before: readonly (readonly number[])[], binCount: number): readonly number[] {
   const least = Math.floor(before.length / binCount)

@@ -63,7 +63,10 @@ export function forgetTopics(states: StatePartitions, matches: (topicId: string)
   }
 }
 
-/** Converts partitions to their stored form. Omits deleted topics, because the share coordinators drop their state. */
+/**
+ * Converts partitions to their stored form. Deleted topics are omitted, because the share coordinators drop the state
+ * of those topics.
+ */
 export function withNames(states: StatePartitions, topics: TopicsView): NamedStatePartitions {
   const topicNames = new Map<string, string>()
   for (const topicId of topicsWithState(states)) {

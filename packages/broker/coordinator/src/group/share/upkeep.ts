@@ -15,7 +15,7 @@ export function onUpkeepTimer(context: GroupContext, groupId: string): void {
   if (group !== undefined) runUpkeep(context, group)
 }
 
-/** Initializes or deletes share state as needed. A new coordinator needs only the records to resume this work. */
+/** Initializes or deletes share state as needed. A new coordinator can resume this work from the records alone. */
 export function runUpkeep(context: GroupContext, group: ShareGroup): void {
   const { groupId, states } = group
   const { topics } = context.cluster
@@ -41,7 +41,10 @@ function resumeDeletion(context: GroupContext, group: ShareGroup): void {
   })
 }
 
-/** Partitions that are added to a known topic start at offset 0, because `latest` would skip their first records. */
+/**
+ * When partitions are added to a known topic, the group starts reading them at offset 0, because `latest` would skip
+ * their first records.
+ */
 function initialize(context: GroupContext, group: ShareGroup, missing: Assignment): void {
   const { states } = group
   const added = filterPartitions(subtract(missing, states.initializing), (topicId) => () => knowsTopic(states, topicId))

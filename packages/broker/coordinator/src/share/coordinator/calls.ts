@@ -30,7 +30,10 @@ const unknownPartition = withoutState(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'The
 const notInitialized = withoutState(ErrorCode.INVALID_REQUEST, 'The share group has no state for this partition')
 const newerState = withoutState(ErrorCode.FENCED_STATE_EPOCH, 'The state of the share partition was reinitialized')
 const newerLeader = withoutState(ErrorCode.FENCED_LEADER_EPOCH, 'The partition has a newer leader')
-const invalidBatch = withoutState(ErrorCode.INVALID_REQUEST, 'A state batch has invalid offsets, state or count')
+const invalidBatch = withoutState(
+  ErrorCode.INVALID_REQUEST,
+  'A state batch has invalid offsets, an invalid state or an invalid count'
+)
 
 /** Replaces the state. A retry is a no-op, because leaders may have updated the state since the first attempt. */
 export function initialize({ shard, now }: ShareContext, input: InputOf<'initialize'>): ShareEffect[] {
@@ -87,7 +90,8 @@ export function write({ shard, now }: ShareContext, { requestId, key, change }: 
   const update = save(shard, { type: 'update', key, value }, requestId, success)
   const updateCountMax = shard.settings['share.coordinator.snapshot.update.records.per.snapshot']
   if (!isSnapshotDue(state, updateCountMax) || shard.oversized.has(name)) return [update]
-  // The snapshot is written in addition to the update, so the write succeeds even if the snapshot is too large.
+  // The snapshot is written in addition to the update, not instead of it. That way, the update is saved even if the
+  // snapshot is too large.
   const whenComplete = (errorCode: number): ShareEffect[] => {
     if (errorCode === ErrorCode.MESSAGE_TOO_LARGE) shard.oversized.add(name)
     return []

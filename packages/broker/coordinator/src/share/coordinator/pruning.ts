@@ -3,7 +3,10 @@ import type { InputOf, Mark, Pruning, ShareContext, ShareEffect, ShareShard } fr
 import type { ShareStateRecord } from './record-codec.ts'
 import { snapshotOf, weightOf } from './stored-state.ts'
 
-/** The number of state batches written per step (about 200 KB). A state with more batches gets its own step. */
+/**
+ * The number of state batches that are written in each step (about 200 KB). If a state has more batches than this, it
+ * is written in a step of its own.
+ */
 const STEP_WEIGHT = 10_000
 
 const STEP_TIMER = 1
@@ -49,7 +52,10 @@ const nextStep = (pruning: Pruning): ShareEffect => ({
   input: { type: 'prune-on', pruning }
 })
 
-/** True if records below the mark are still needed for a deleted state whose tombstone is not committed yet. */
+/**
+ * True if the records below the mark are still needed. That is the case if they belong to a state that has been
+ * deleted, but whose tombstone has not been committed yet.
+ */
 const isNeeded = ({ states }: ShareShard, mark: Mark): boolean =>
   [...states.committedEntries()].some(([, { origin }]) => origin.round < mark.round)
 

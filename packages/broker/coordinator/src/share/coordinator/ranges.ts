@@ -5,7 +5,10 @@ export type Ranges = readonly number[]
 
 const WIDTH = 3
 
-/** If there are more ranges than this, adjacent completed ones are merged. Their states and counts do not matter. */
+/**
+ * If the number of ranges exceeds this limit, adjacent completed ranges are merged. The states and counts of completed
+ * ranges do not matter.
+ */
 const EXACT_RANGES_MAX = 1000
 
 const STATE_BITS = 3
@@ -30,7 +33,7 @@ export function isValidBatch({ firstOffset, lastOffset, deliveryState, deliveryC
   return firstOffset >= 0 && firstOffset <= lastOffset && stages.has(deliveryState) && deliveryCount >= 0
 }
 
-/** Converts batches, which may be unordered and may overlap, to ranges. */
+/** Converts batches to ranges. The batches may be in any order and may overlap. */
 export function toRanges(batches: readonly StateBatch[]): Ranges {
   let run: number[] = []
   const runs = [run]
@@ -86,7 +89,10 @@ function overlay(left: Ranges, right: Ranges, startOffset: number): number[] {
   }
 }
 
-/** Returns the end of the range at index `at` if it contains `offset`, or else the end of the preceding gap. */
+/**
+ * If the range at index `at` contains `offset`, returns the end of that range. Otherwise, returns the end of the gap
+ * that precedes the range.
+ */
 function sameUntil(ranges: Ranges, at: number, offset: number): number {
   const first = ranges[at] ?? Infinity
   return offset < first ? first - 1 : ranges[at + 1]!

@@ -13,7 +13,10 @@ export function listMisplacedStates({ shard, now }: ShareContext, input: InputOf
   return respond(input.requestId, response)
 }
 
-/** Copies a share partition's state, unless this partition has already created or deleted a state with the same key. */
+/**
+ * Copies the state of a share partition to this coordinator partition. The state is not copied if the coordinator
+ * partition has already created or deleted a state with the same key.
+ */
 export function adoptState({ shard }: ShareContext, { requestId, misplaced }: InputOf<'adopt'>): ShareEffect[] {
   const { states, deletedStates } = shard
   const { key } = misplaced

@@ -44,8 +44,8 @@ export class ShareCore implements ShardCore<ShareStateRecord, ShareInput, never>
       return states.delete(name)
     }
     if (record.type === 'snapshot') return states.set(name, fromSnapshot(record.key, record.value, round))
-    // A pruned log may start with updates whose snapshot has been deleted. Their changes are included in a later
-    // snapshot.
+    // A pruned log may start with updates whose snapshot has been deleted. A later snapshot includes the changes from
+    // those updates.
     const state = states.get(name)
     if (state !== undefined) states.set(name, withUpdate(state, record.value))
   }

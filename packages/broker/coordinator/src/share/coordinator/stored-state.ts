@@ -7,7 +7,10 @@ import type { ShareStateRecord } from './record-codec.ts'
 /** The fixed overhead of an update in the log, expressed as a number of batches. */
 const UPDATE_WEIGHT = 4
 
-/** A snapshot is written once the updates contain this many batches (about 1 MB), even if there are few updates. */
+/**
+ * A snapshot is written once the updates contain a total of this many batches (about 1 MB), even if the number of
+ * updates is small.
+ */
 const UPDATES_WEIGHT_MAX = 50_000
 
 /** Changes that have not been merged into the ranges yet, newest first. */
@@ -26,8 +29,8 @@ interface Origin extends Pick<ShareSnapshotValue, 'snapshotEpoch' | 'stateEpoch'
 }
 
 /**
- * The state of one share partition. It is immutable and shares its ranges with the previous version. Each update
- * therefore uses only about its own size in memory, so the undo log can keep every version.
+ * The state of one share partition. The state is immutable and shares its ranges with the previous version. An update
+ * therefore takes up only about as much memory as the change itself, which lets the undo log keep every version.
  */
 export interface StoredState extends Pick<ShareUpdateValue, 'leaderEpoch' | 'startOffset' | 'deliveryCompleteCount'> {
   readonly origin: Origin
@@ -52,7 +55,10 @@ export function fromSnapshot(key: SharePartitionKey, snapshot: ShareSnapshotValu
   }
 }
 
-/** Applies an update. Changes are merged only when they are as large as the ranges, so big states are rarely merged. */
+/**
+ * Applies an update. Changes accumulate until they are as large as the stored ranges, and are merged only then. As a
+ * result, merges are rare for a large state.
+ */
 export function withUpdate(state: StoredState, update: ShareUpdateValue): StoredState {
   const weight = UPDATE_WEIGHT + update.stateBatches.length
   const startOffset = Math.max(state.startOffset, update.startOffset)

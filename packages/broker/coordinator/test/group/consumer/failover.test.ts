@@ -50,8 +50,8 @@ describe('after a failover', () => {
 })
 
 /**
- * A client that receives each response after the log has committed the change. The client may be slow to revoke
- * partitions.
+ * A client that receives each response only after the corresponding change has been committed to the log. The client
+ * may be slow to revoke partitions.
  */
 class Client extends StoryConsumer {
   waiting: { readonly answer: Answer<ConsumerGroupHeartbeatResponse>; readonly joins: boolean } | undefined

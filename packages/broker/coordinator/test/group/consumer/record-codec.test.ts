@@ -86,7 +86,7 @@ describe('the consumer group record format', () => {
   })
 })
 
-test('reads only the epoch if Kafka wrote a 64-bit hash', () => {
+test('reads the epoch and ignores the hash if Kafka wrote a 64-bit hash', () => {
   const { key, value } = groupRecordCodec.encode({
     type: 'consumer-group',
     group: 'g',

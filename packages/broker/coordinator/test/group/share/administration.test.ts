@@ -106,7 +106,7 @@ describe('DeleteShareGroupOffsets', () => {
     expect(story.calls).toEqual(['t-0 at -1', 't-1 at -1'])
   })
 
-  test('keeps an offset that is set after a failed deletion', () => {
+  test('keeps an offset that was set after the deletion had failed', () => {
     const story = emptyGroup()
     story.forget('t')
     story.finishTask(() => unavailable)

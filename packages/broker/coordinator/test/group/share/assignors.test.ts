@@ -36,7 +36,7 @@ const lost = (before: Target, after: Target): number =>
 const topics = fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1, maxLength: 3 }).map(partitionsOf)
 const memberCount = fc.integer({ min: 1, max: 20 })
 
-test('the assignment stays balanced after any change, with one member per partition or one partition per member', () => {
+test('the assignment stays balanced after any change, and either each partition has one member or each member has one partition', () => {
   const property = fc.property(fc.array(fc.tuple(memberCount, topics), { minLength: 1 }), (changes) => {
     let target: Target | undefined
     for (const [count, partitions] of changes) {
@@ -52,7 +52,7 @@ test('the assignment stays balanced after any change, with one member per partit
   fc.assert(property)
 })
 
-test('a join moves only the partitions that the new member gets, and a leave moves at most one member', () => {
+test('when a member joins, only the partitions that it receives are moved, and when a member leaves, at most one other member is reassigned', () => {
   const property = fc.property(memberCount, topics, (count, partitions) => {
     const before = assignEqual(count, partitions)
     expect(assignEqual(count, partitions, before)).toEqual(before)

@@ -108,7 +108,7 @@ test('after any sequence of events, all requests complete and all subscribed par
   fc.assert(property, { numRuns: 200 })
 })
 
-test('replaying the latest record of each key restores the state, regardless of order or tombstones', () => {
+test('the state is restored from the latest record for each key, whatever the replay order and whether or not tombstones are kept', () => {
   const compactions = fc.array(step, { maxLength: 40, size: 'max' }).chain((steps) => {
     const story = play(steps)
     settle(story)

@@ -62,7 +62,7 @@ describe('members', () => {
     expect(story.told(again)).toEqual(['t-0', 't-1'])
   })
 
-  test('kafka#22046: when the last member leaves, the assignment epoch follows the group epoch', () => {
+  test('kafka#22046: when the last member leaves, the assignment epoch is updated to match the group epoch', () => {
     const story = ShareStory.with({ t: 2 })
     const groupEpoch = story.enter('a').memberEpoch + 1
     story.exit('a')
@@ -179,7 +179,7 @@ describe('writes to the log', () => {
     expect(responses.map(({ response }) => story.told(response))).toEqual([['t-1'], ['t-1']])
   })
 
-  test('a member gets its session back if the log rejects its departure', () => {
+  test("a member's session is restored if the log rejects the write that removes the member", () => {
     const story = ShareStory.with({ t: 2 })
     story.enter('a')
     story.holdAppends()

@@ -3,7 +3,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { ShareStory, unavailable } from '../../support/share-story.ts'
 
 describe('the state of a partition', () => {
-  test('is marked as initializing, created, and marked as initialized, all before the partition is assigned', () => {
+  test('before the partition is assigned, the state is first marked as initializing, then created, and finally marked as initialized', () => {
     const story = ShareStory.with({ t: 2 })
     story.holdAppends()
     const joined = story.askToEnter('a')
@@ -28,7 +28,7 @@ describe('the state of a partition', () => {
     expect(story.tasks).toEqual([])
   })
 
-  test('kafka#19781: is created again after a timeout, with an epoch that fences the slow attempt', () => {
+  test('kafka#19781: is created again after a timeout, with an epoch that fences the attempt that timed out', () => {
     const story = ShareStory.with({ t: 1 })
     story.askToEnter('a')
     const { stateEpoch } = story
@@ -42,7 +42,7 @@ describe('the state of a partition', () => {
     expect(story.states.initialized).toEqual(['t-0'])
   })
 
-  test('can delay a heartbeat response by at most two seconds, and the member then gets a short heartbeat interval', () => {
+  test('can delay a heartbeat response by at most two seconds; after that, the member gets a response with a short heartbeat interval', () => {
     const story = ShareStory.with({ t: 1 })
     const joined = story.askToEnter('a')
     story.advance(2000)
@@ -52,7 +52,7 @@ describe('the state of a partition', () => {
     expect([story.told(response), response.heartbeatIntervalMs]).toEqual([['t-0'], 5000])
   })
 
-  test('is retried with backoff if its creation fails, and does not block other partitions', () => {
+  test('if the state cannot be created, the attempt is retried with backoff, and other partitions are not blocked', () => {
     const story = ShareStory.with({ t: 2 })
     const joined = story.askToEnter('a')
     story.finishTask((partition) => (partition === 't-1' ? unavailable : undefined))

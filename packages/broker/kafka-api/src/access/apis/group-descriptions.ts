@@ -79,7 +79,10 @@ const hiddenTopics = {
   errorMessage: 'The group has described topic(s) that the client is not authorized to describe.'
 }
 
-/** Means that authorized operations were not requested. If a version lacks the field, no other value is valid. */
+/**
+ * Indicates that authorized operations were not requested. In versions that lack the field, this is the only valid
+ * value.
+ */
 const NOT_REQUESTED = -2147483648
 
 /** If the client requested its authorized operations, removes the operations that it may not perform (KIP-430). */

@@ -15,7 +15,8 @@ const alone: ThrottlePolicy = { share: 1 / 5, burstMs: 150, sliceBytes: SLICE_BY
 /** While producers are active, slices are read less often, so that the p99 produce latency is not affected. */
 const withProducers: ThrottlePolicy = { ...alone, share: 1 / 30 }
 /**
- * Searches are long-running, so they are not allowed to burst. They use short time slices, which barely affect latency.
+ * Searches run for a long time, so they are not allowed to burst. They use short time slices so that they have almost
+ * no effect on latency.
  */
 const searchWithProducers: ThrottlePolicy = { ...withProducers, burstMs: 0, sliceBytes: SLICE_BYTES / 4 }
 /** If a slice takes longer than this to read, assume that the time was spent waiting rather than using the CPU. */
@@ -36,7 +37,10 @@ export interface Pacing {
 
 /** Throttles readers in proportion to the time it takes to read a slice, which is longer on a busy broker. */
 export class Throttle {
-  /** How much more work is allowed before the next delay. Negative if readers have exceeded their share. */
+  /**
+   * The amount of work that readers may still do before they are delayed again. The value is negative if they have
+   * exceeded their share.
+   */
   #creditMs = alone.burstMs
   #countedMs = -Infinity
   #recordsIn = 0

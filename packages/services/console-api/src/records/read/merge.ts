@@ -32,7 +32,10 @@ interface Lane {
 export class Merge {
   readonly #lanes: ReadonlyMap<number, Lane>
   readonly #order: ScanOrder
-  /** The row limit for one read. It is twice the average per partition, so that few rows need to be buffered. */
+  /**
+   * The row limit for one read. It is set to twice the average number of rows per partition, so that only a few rows
+   * need to be buffered.
+   */
   readonly #share: number
   #rowsLeft: number
   #reachedMs: number | undefined
@@ -67,7 +70,7 @@ export class Merge {
     return lane && { span: lane.unread, rowsMax: Math.min(this.#rowsLeft, this.#share + lane.shown) }
   }
 
-  /** Adds the result of reading `wanted`, and returns the rows that are now ready. */
+  /** Adds the result of the read that `wanted()` asked for, and returns the rows that are now ready. */
   add(partition: number, { rows, edge, reachedMs }: Finding): RecordRow[] {
     const lane = this.#lanes.get(partition)!
     lane.unread = this.#order === 'oldest' ? { ...lane.unread, from: edge } : { ...lane.unread, to: edge }

@@ -3,7 +3,8 @@ import type { ScanOrder } from '../responses.ts'
 import type { Span } from './range.ts'
 
 /**
- * The event loop handles a fetch of this size in well under 5 ms. A batch that exceeds it is still returned in full.
+ * The event loop handles a fetch of this size in well under 5 ms. A batch that is larger than this size is still
+ * returned in full.
  */
 export const SLICE_BYTES = 256 << 10
 
@@ -22,7 +23,10 @@ export type FetchBatches = (partition: number, offset: number, bytesMax: number)
 export interface Slice {
   readonly span: Span
   readonly bytes: Buffer
-  /** The byte position of each batch. Copying thousands of parsed headers to the worker would take milliseconds. */
+  /**
+   * The byte position of each batch. Positions are sent instead of parsed headers, because copying thousands of headers
+   * to the worker would take milliseconds.
+   */
   readonly positions: readonly number[]
 }
 
@@ -49,7 +53,10 @@ export class Slicer {
     return sliceOf(fetched, { ...span, to: Math.min(span.to, fetched.nextOffset) })
   }
 
-  /** Logs can only be read forward, so step back by an estimated distance. If that is too far, use a shorter step. */
+  /**
+   * Logs can only be read forward, so step back by an estimated distance. If that goes back too far, try a shorter
+   * step.
+   */
   async #last(span: Span, bytesMax: number): Promise<Slice> {
     const { partition, to } = span
     for (let step = (this.#stepsPerByte.get(partition) ?? FIRST_STEP / bytesMax) * bytesMax; ;) {

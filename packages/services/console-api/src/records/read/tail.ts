@@ -10,7 +10,7 @@ export class Tail {
   readonly #positions: Map<number, number>
   readonly #sift: Sift
 
-  /** A partition that has no position starts at the first end offset that is observed for it. */
+  /** A partition without a position starts at whichever end offset is first observed for that partition. */
   constructor(positions: ReadonlyMap<number, number>, sift: Sift) {
     this.#positions = new Map(positions)
     this.#sift = sift

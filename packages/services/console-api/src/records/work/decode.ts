@@ -14,7 +14,7 @@ export interface Decoded extends Pick<Datum, 'schemaId' | 'note'> {
   /** Empty for the hex format. Hex text is generated on demand, and only for the part that is needed. */
   readonly text: string
   readonly message?: string | undefined
-  /** The base64 payload. Set only if `text` would encode to different bytes. */
+  /** The payload in base64. Set only if encoding `text` would not reproduce the original bytes. */
   readonly original?: string | undefined
 }
 

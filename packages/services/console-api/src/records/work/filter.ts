@@ -51,7 +51,7 @@ const unquoted = (text: string): string => /^"(.*)"$/.exec(text)?.[1] ?? text
 /** Binary data is searched as UTF-8, to find any text that it contains. */
 const textOf = ({ format, data, text }: Decoded): string => (format === 'hex' ? data.toString() : text)
 
-/** A string decoded with a schema is JSON, so it includes quotes. */
+/** A string that was decoded with a schema is represented as JSON, so its text includes the surrounding quotes. */
 function isText(datum: Decoded, text: string): boolean {
   if (datum.format === 'null') return false
   return textOf(datum) === text || (datum.schemaId !== undefined && datum.text === JSON.stringify(text))

@@ -70,8 +70,9 @@ function runJob(task: Task, schemas: SchemaDecoder): Done['result'] {
 }
 
 /**
- * Returns a decoder whose output can be encoded back into the same bytes. The normal decoder does not guarantee this.
- * It decodes arbitrary bytes as text, which is lossy, and an unwrapped union value may match a different branch.
+ * Returns a decoder whose output can be encoded back into the same bytes. The normal decoder does not guarantee this,
+ * for two reasons. It decodes arbitrary bytes as text, which is lossy. It also unwraps union values, and an unwrapped
+ * value may match a different branch when it is encoded again.
  */
 function exactDecoder({ key, value }: Task['readAs'], schemas: SchemaDecoder): Decode {
   const exact = (readAs: ReadAs): ReadAs => (readAs === 'text' ? 'auto' : readAs)

@@ -17,7 +17,7 @@ describe('datumOf', () => {
     expect(datumOf(decodePlain(data === null ? null : Buffer.from(data)), 11)).toMatchObject(datum)
   })
 
-  test('respects the length limit for deeply nested brackets', () => {
+  test('respects the length limit even if the value consists of deeply nested brackets', () => {
     const data = Buffer.from('['.repeat(600_000) + ']'.repeat(600_000))
     expect(datumOf(decodePlain(data), 5000, { indent: true })).toMatchObject({
       isCut: true,

@@ -52,7 +52,7 @@ describe('opening a record', () => {
     expect(result).toMatchObject(ok({ value: { text: '"a"' }, headerCount: 1, draft: { headers: [] } }))
   })
 
-  test('fills in the form without losing data, even if the record is displayed as text', async () => {
+  test('the form gets the complete data, even if some of it is lost when the record is displayed as text', async () => {
     const { result } = await run([hex('61 ff')], { readAs: { key: 'text', value: 'text' } })
     expect(result).toMatchObject(
       ok({ value: { text: 'a\ufffd' }, draft: { key: { isNull: true }, value: { text: '61 ff' } } })
@@ -83,7 +83,7 @@ describe('filtering a slice', () => {
     )
   })
 
-  test('reverses a very long batch in parts', async () => {
+  test('a very long batch is read in parts when the newest records are requested first', async () => {
     const slice = sliceOf(batchOf([{ offset: 0 }, { offset: 59_999 }]))
     const { result } = await run([hex('')], { slice, job: { ...sifting, order: 'newest' } })
     expect(result).toMatchObject(ok({ rows: [{ offset: '59999' }], edge: 10_000 }))

@@ -12,7 +12,10 @@ export interface Need extends Permission {
   readonly isOptional?: true
 }
 
-/** The minimum permissions for each use case. Read and Write imply Describe. Idempotence requires none (KIP-679). */
+/**
+ * The minimum permissions for each use case. Read and Write both imply Describe. Idempotence does not require any extra
+ * permission (KIP-679).
+ */
 export const needs: Readonly<Record<Exclude<Purpose, 'custom'>, readonly Need[]>> = {
   reads: [
     { operation: 'Read', resource: 'topic' },

@@ -117,7 +117,10 @@ function DeleteUser({ name, acls }: DeletedUser) {
   )
 }
 
-/** Deletes the user before the ACLs, so that its Deny rules always apply. An undo restores the ACLs first. */
+/**
+ * Deletes the user before deleting the user's ACLs, so that the Deny rules apply for as long as the user exists. An
+ * undo restores the ACLs first.
+ */
 async function deleteUser({ name, acls }: DeletedUser): Promise<void> {
   async function undo(): Promise<void> {
     await addAcls(acls)

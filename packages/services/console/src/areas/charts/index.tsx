@@ -18,7 +18,11 @@ function Charts() {
     </Button>
   )
   return (
-    <Page title="Charts" summary={`The last hour of each broker, in ${zoneText()}.`} actions={resource.data && pause}>
+    <Page
+      title="Charts"
+      summary={`Metrics for each broker over the last hour. Times are in ${zoneText()}.`}
+      actions={resource.data && pause}
+    >
       <Loaded resource={resource}>{(response) => <ChartGrid response={paused.value ?? response} />}</Loaded>
     </Page>
   )

@@ -26,7 +26,7 @@ const examples: Readonly<Record<SchemaKind, string>> = {
   PROTOBUF: 'syntax = "proto3";\n\nmessage Order {\n  int64 id = 1;\n}'
 }
 
-/** Validates a schema as the user types, and then registers it. `after` is the version to start from. */
+/** Validates a schema as the user types, and then registers it. The `after` prop is the version to start from. */
 export function Register({ after: base }: { readonly after?: SchemaText }) {
   const name = useSignal('')
   const type = useSignal(base?.schemaType ?? 'AVRO')

@@ -16,7 +16,7 @@ test('a trailing * turns a name into a prefix, and a lone * matches everything',
   ])
 })
 
-test('no ACL is created while a required name is missing', () => {
+test('no ACL is created until all required names have been entered', () => {
   expect(aclsFor(needs.transactional, form({ topic: 'orders' }))).toEqual([])
   expect(aclsFor(needs.transactional, form({ topic: 'orders', transactionalId: 'pay' }))).toHaveLength(2)
 })

@@ -3,7 +3,7 @@ import { changedLines } from '../../../src/areas/schemas/changed-lines.ts'
 
 const schemaOf = (lines: readonly string[]) => ({ schema: lines.join('\n'), references: [] })
 
-test('a trailing comma is not shown as a change if it only precedes a new field', () => {
+test('a trailing comma is not shown as a change if it was added only because a new field follows it', () => {
   expect(changedLines(schemaOf(['a']), schemaOf(['a,', 'b']))).toEqual([
     { kind: 'same', text: 'a,' },
     { kind: 'added', text: 'b' }

@@ -13,7 +13,7 @@ export const authorizerKeys = configKeys({
   'authorizer.class.name': stringKey({
     defaultValue: '',
     allowed: ['', standardAuthorizer, ...formerAuthorizers],
-    doc: 'The authorizer that decides what clients may do. If empty, everything is allowed. If set to the class name of a Kafka authorizer, Gregor uses its own authorizer, which evaluates ACLs as Kafka does.'
+    doc: 'The authorizer that decides what clients may do. If this config is empty, everything is allowed. If it is set to the class name of a Kafka authorizer, Gregor uses its own authorizer, which evaluates ACLs the same way that Kafka does.'
   }),
   'super.users': stringKey({
     defaultValue: '',

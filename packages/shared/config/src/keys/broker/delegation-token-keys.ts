@@ -16,7 +16,7 @@ export const delegationTokenKeys = configKeys({
   'delegation.token.expiry.time.ms': longKey({
     defaultValue: 86_400_000,
     min: 1,
-    doc: 'How long a delegation token is valid unless it is renewed.'
+    doc: 'How long a delegation token stays valid if it is not renewed.'
   }),
   'delegation.token.expiry.check.interval.ms': longKey({
     defaultValue: 3_600_000,

@@ -65,7 +65,7 @@ export const logKeys = configKeys({
     defaultValue: 15_000,
     min: 0,
     dynamic: true,
-    doc: 'How often the broker checks for logs to compact. The effective minimum is 100 ms. The broker checks a log only if it has rolled a segment or reached a compaction deadline.'
+    doc: 'How often the broker looks for logs to compact. The effective minimum is 100 ms. A log is checked only if it has rolled a segment or reached a compaction deadline.'
   }),
   'log.cleaner.dedupe.buffer.size': longKey({
     defaultValue: 134_217_728,

@@ -91,7 +91,7 @@ export const nodeKeys = configKeys({
       min: -1,
       max: 65_535,
       own: true,
-      doc: "The port of the admin server. 0 = any free port, -1 = no admin server. Defaults to 9644 for the first node in controller.quorum.voters, 9645 for the next, and so on. Nodes that are not in that list default to one more than the last voter's port."
+      doc: "The port of the admin server. 0 = any free port, -1 = no admin server. Defaults to 9644 for the first node in controller.quorum.voters, 9645 for the next, and so on. On a node that is not in that list, the default is the last voter's port plus one."
     })
   ),
   'schema.registry.port': intKey({
@@ -116,7 +116,7 @@ export const nodeKeys = configKeys({
   'http.listener.names': listKey({
     defaultValue: [],
     own: true,
-    doc: 'The admin server applies the authentication and TLS settings of these listeners to its HTTP clients. If the list is empty, it uses the strictest listeners. If the listeners require no login, the admin port accepts only clients on the same host.'
+    doc: 'The admin server applies the authentication and TLS settings of these listeners to its HTTP clients. If the list is empty, the admin server uses the settings of the strictest listeners. If the listeners do not require a login, the admin port accepts only clients on the same host.'
   }),
   'console.hosts': listKey({
     defaultValue: [],

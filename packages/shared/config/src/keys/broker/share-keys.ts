@@ -98,7 +98,7 @@ export const shareKeys = configKeys({
     min: 1,
     max: 200_000,
     own: true,
-    doc: 'The maximum number of waiting records per partition in a share group. A record may be waiting for its delivery time, an earlier record with the same key, a retry, or the dead-letter topic. Once the limit is reached, later records are not delivered until the number drops.'
+    doc: 'The maximum number of waiting records per partition in a share group. A record may be waiting for its delivery time, for an earlier record with the same key, for a retry, or for a write to the dead-letter topic. Once the limit is reached, later records are not delivered until the number of waiting records drops.'
   }),
   'group.share.max.share.sessions': intKey({
     defaultValue: 2000,

@@ -3,8 +3,8 @@ import { keyRows, type KeyRow } from '../key-rows.ts'
 
 /**
  * Apache Kafka configs for features that Gregor does not support yet. Each config accepts its default value, so that
- * existing Kafka configurations still work. Any other value is rejected in a request and causes a startup warning in a
- * config file.
+ * existing Kafka configurations still work. If a request sets any other value, the request is rejected. If a config
+ * file sets any other value, the broker logs a warning at startup.
  */
 export const unsupportedKeys: Readonly<Record<string, ConfigKey>> = Object.fromEntries([
   ...group(

@@ -4,7 +4,7 @@ import { type Checker, type ObservedCluster, type ObservedNode, Violation } from
 import { nameOf } from '../partitions/history.ts'
 import { eventually } from './eventually.ts'
 
-/** Recently deleted files may stay open a little longer. */
+/** Recently deleted files may stay open for a short time after they are deleted. */
 const REMOVED_FILES_MAX = 16
 
 /**
@@ -65,12 +65,15 @@ export class AllHealed implements Checker {
     for (const { id, running } of this.#cluster.nodes) {
       if (running === undefined || replicas.some((broker) => broker === id)) continue
       if (running.logs.get(topicId, index) !== undefined) {
-        throw new Violation('P17', `node ${id} has a log of ${name} open, but is not a replica`)
+        throw new Violation('P17', `node ${id} has an open log for ${name}, but is not a replica of that partition`)
       }
     }
   }
 
-  /** Checks that the directory of a reassigned partition is gone, even if its log is not open. */
+  /**
+   * Checks that a node has no directory for a partition that was reassigned to other nodes. This also covers logs that
+   * are not open.
+   */
   async #checkDirectories({ id, disk }: ObservedNode, image: MetadataImage): Promise<void> {
     const replicas = new Set(Array.from(image.partitionsOf(BrokerId(id)), nameOf))
     for (const dir of await disk.list('/')) {

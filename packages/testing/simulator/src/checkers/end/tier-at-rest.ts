@@ -5,7 +5,10 @@ import { keyOf } from '../partitions/histories.ts'
 import { coveredFrom, segmentOf } from '../segment-objects.ts'
 import { eventually } from './eventually.ts'
 
-/** A re-elected leader may learn its new epoch up to this long after the first node has learned it. */
+/**
+ * A re-elected leader may not be the first node to learn of its new epoch. It can lag behind the first node by up to
+ * this long.
+ */
 const HANDOVER_MS = 500
 
 /** O4: after the faults end, the bucket has all closed segments from the log start onward. O5: it has no older ones. */
@@ -60,7 +63,10 @@ export class TierAtRest implements Checker {
       throw new Violation('O5', `${name} starts at ${log.logStartOffset}, but the bucket still has ${left.key}`)
   }
 
-  /** A leader finds unknown objects only by listing the bucket. It does so after 15 minutes, but runs are shorter. */
+  /**
+   * A leader can discover unknown objects only by listing the bucket. That listing happens after 15 minutes, which is
+   * longer than a simulation run.
+   */
   #isKnown(objectKey: string, partitionKey: string, leaderId: number): boolean {
     const { nodeId, sentMs, arrivedMs, isLate } = this.#arrivals.get(objectKey)!
     const sinceMs = this.#leaderships.get(partitionKey)?.sinceMs ?? 0

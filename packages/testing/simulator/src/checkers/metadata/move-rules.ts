@@ -11,9 +11,9 @@ import { nameOf } from '../partitions/history.ts'
 import { minInsyncReplicasOf } from './min-insync-replicas.ts'
 
 /**
- * P16: the controller may remove replicas in only two cases. In the first, the remaining replicas have every committed
- * record, and there are enough of them to accept writes. In the second, the reassignment that added the replicas is
- * cancelled. A removal always bumps the leader epoch.
+ * P16: the controller may remove replicas in only two cases. In the first case, the remaining replicas have every
+ * committed record, and enough replicas remain to accept writes. In the second case, the reassignment that added the
+ * replicas is cancelled. A removal always bumps the leader epoch.
  */
 export class MoveRules implements Checker {
   /** The highest metadata index checked so far. Each index is checked on the first node that applies it. */

@@ -31,7 +31,8 @@ export class BatchIdentity {
     const { history } = hosted
     if (!history.strict || batch.baseOffset < history.logStart) return
     if (history.committed.get(batch.baseOffset) !== batch.epoch) return
-    // If a follower needs records that are no longer on its leader, it restarts its log at the end of the tiered data.
+    // If a follower needs records that its leader no longer has locally, the follower restarts its log at the end of
+    // the tiered data.
     const mayLead = [...history.state.isr, ...history.state.elr].some((broker) => broker === hosted.node.id)
     if (history.uploaded.has(batch.baseOffset) && hosted.logEnd === hosted.logStart && !mayLead) return
     const gone = `the batch at ${batch.baseOffset} of epoch ${batch.epoch}, which is committed`

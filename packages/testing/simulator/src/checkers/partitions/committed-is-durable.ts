@@ -4,8 +4,8 @@ import type { PartitionRule } from './rule.ts'
 
 /**
  * P5: a leader's high watermark advances only while enough replicas are in sync. It never passes the offset that every
- * member of the maximal ISR has flushed. P6: every ISR or ELR member has all committed records from the moment it
- * joins.
+ * member of the maximal ISR has flushed. P6: from the moment a replica joins the ISR or the ELR, it has all committed
+ * records.
  */
 export class CommittedIsDurable implements PartitionRule {
   readonly #cluster: ObservedCluster
@@ -34,7 +34,8 @@ export class CommittedIsDurable implements PartitionRule {
       throw new Violation('P5', `${whereOf(hosted)}: the high watermark moved to ${highWatermark} ${members}`)
     }
     if (!history.strict) return
-    // Until a leader learns that a replica was removed, it keeps relying on the data that this replica has flushed.
+    // Until a leader learns that a replica was removed, the leader still counts on the data that the removed replica
+    // had flushed.
     const isStale = leaderEpoch < history.state.leaderEpoch
     const mayBeGone = (member: number): boolean => isStale && mayHaveBeenRecreated(this.#cluster.node(member), history)
     const holders = led.maximalIsr.filter((member) => !mayBeGone(member))

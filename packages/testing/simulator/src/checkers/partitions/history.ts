@@ -52,11 +52,14 @@ export interface PartitionHistory {
   readonly objects: Map<string, TierObject>
   /** The batches that were ever uploaded to the bucket, by base offset. */
   readonly uploaded: Map<number, Batch>
-  /** Nodes that were once removed from the replica set. If such a node is added again, its log starts empty. */
+  /**
+   * Nodes that have been removed from the replica set at some point. If such a node is added again, it starts with an
+   * empty log.
+   */
   readonly left: Set<number>
   /**
-   * True if the topic has never allowed unclean elections or acks before a flush. In that case, committed records must
-   * survive.
+   * True if the topic has never allowed unclean elections and has never allowed writes to be acknowledged before they
+   * are flushed. In that case, committed records must survive.
    */
   strict: boolean
 }
@@ -98,7 +101,10 @@ export function mayHaveBeenRecreated(
   return (damaged || lostDir || left.has(id)) && ![...state.isr, ...state.elr].some((broker) => broker === id)
 }
 
-/** Among the leaders before `leaderEpoch`, finds the one that exposed the highest end offset and returns its entry. */
+/**
+ * Looks at the leaders of all epochs before `leaderEpoch`, and returns the entry of the leader that exposed the highest
+ * end offset.
+ */
 export function exposedBefore({ exposures }: PartitionHistory, leaderEpoch: number): Exposure | undefined {
   let most: Exposure | undefined
   for (const exposure of exposures.values()) {

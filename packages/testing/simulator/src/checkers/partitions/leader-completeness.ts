@@ -36,7 +36,7 @@ export class LeaderCompleteness implements PartitionRule {
       const shown = exposedBefore(history, leaderEpoch)?.end ?? 0
       if (history.strict && highWatermark < shown) {
         const less = `${highWatermark}, less than ${shown}, which an earlier leader exposed`
-        throw new Violation('P12', `${whereOf(hosted)}: it serves with high watermark ${less}`)
+        throw new Violation('P12', `${whereOf(hosted)}: it is serving clients with a high watermark of ${less}`)
       }
     }
   }

@@ -33,7 +33,7 @@ export function noteCopy({ copy, flushed, logEnd, logStart }: HostedLog): void {
   copy.logEnd = logEnd
 }
 
-/** Handles a failed log. A sync may have succeeded just before a write failed in the same event. */
+/** Handles a log that has failed. Within a single event, a sync may have succeeded just before a write failed. */
 export function noteLastFlush(hosted: HostedLog): void {
   const { log, copy, flushed } = hosted
   if (log.flushedOffset <= flushed) return

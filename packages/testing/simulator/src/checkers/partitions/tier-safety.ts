@@ -51,8 +51,8 @@ export class TierSafety implements PartitionRule {
     for (const member of [...history.state.isr, ...history.state.elr]) {
       const copy = history.copies.get(member)
       if (copy?.wipes !== this.#cluster.node(member).wipes || copy.logStart >= object.endOffset) continue
-      // Skip the replica if other objects contain the records. Also skip it if its log was recreated, because it is
-      // about to leave the ISR.
+      // Skip the replica if other objects contain the records. Also skip a replica whose log was recreated, because
+      // that replica is about to leave the ISR.
       if (copy.logEnd === 0 || coveredFrom(history.objects.values(), copy.logStart) >= object.endOffset) continue
       const needs = `node ${member} may become leader, and its log starts at ${copy.logStart}`
       throw new Violation('O3', `${nameOf(history, object)} was deleted, but ${needs}`)

@@ -39,7 +39,10 @@ export class CommitOnMajority implements QuorumRule {
     if (led && sameMembers(now.confState, before.confState)) this.#checkCommit(member, now)
   }
 
-  /** A leader announces a commit before the checker can observe it, so check the entry's term at this point. */
+  /**
+   * A leader announces a commit before the checker can observe the commit itself, so the entry's term is checked at the
+   * time of the announcement.
+   */
   #checkAnnounced({ node, log }: Member, { commit, term }: { readonly commit: number; readonly term: number }): void {
     const isNew = commit > Math.max(this.#reported, this.#committed)
     this.#reported = Math.max(this.#reported, commit)

@@ -52,8 +52,8 @@ export class ConsumerGroupHistory {
 
   /**
    * C2: within an epoch, each partition has one owner. A partition is never assigned while another member still owns
-   * it, unless the coordinator may have removed that member. For a static member, `owner` is the instance id, because a
-   * member that replaces it uses the same instance id.
+   * it, unless there is a chance that the coordinator has removed that member. For a static member, `owner` is the
+   * instance id, because the member's replacement uses the same instance id.
    */
   assigned(
     holder: Holder,

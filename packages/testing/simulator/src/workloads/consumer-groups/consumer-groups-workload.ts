@@ -114,7 +114,10 @@ export class ConsumerGroupsWorkload implements Workload {
     }
   }
 
-  /** C5: new members must form a stable group in time and be assigned all partitions. They leave afterwards. */
+  /**
+   * C5: new members must form a stable group within the time limit, and all partitions must be assigned to them. The
+   * members leave the group after the check.
+   */
   async #checkStable(process: ClientProcess, coordinator: CoordinatorLink): Promise<void> {
     const limitMs = Math.max(this.#settings.sessionTimeoutMs, this.#rebalanceTimeoutMs) + GRACE_MS
     const deadlineMs = process.nowMs + limitMs

@@ -154,8 +154,8 @@ export class ConsumerMember implements Holder {
     this.#intervalMs = response.heartbeatIntervalMs
     this.#sendsAllFields = false
     this.#sendsOwned = false
-    // If the next response revokes partitions but is lost, the member is guaranteed to stay in the group only until the
-    // rebalance timeout.
+    // The next response may revoke partitions and then get lost. In that case, the member is only guaranteed to stay in
+    // the group until the rebalance timeout expires.
     const leaseMs = Math.min(this.#options.sessionTimeoutMs, rebalanceTimeoutMs) * SESSION_SHARE
     this.lease = { nodeId, untilMs: sentMs + leaseMs }
     this.#takeEpoch(response, { joins, before, isNew })

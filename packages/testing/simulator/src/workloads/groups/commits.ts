@@ -13,7 +13,7 @@ export interface CommitAttempt {
 export interface CommitSnapshot {
   readonly nodeId: number
   readonly anywhere: CommitAttempt | undefined
-  /** The latest commit that was acknowledged by the node being queried. */
+  /** The latest commit that the queried node has acknowledged. */
   readonly there: CommitAttempt | undefined
 }
 
@@ -60,8 +60,8 @@ export class Commits {
     if (!this.#mayBe(offset, snapshot.there)) throw this.#regress(offset, snapshot.there)
     if (!this.#mayBe(offset, snapshot.anywhere)) return 'stale'
     const attempt = this.#attempts[offset - 1]
-    // A delayed commit can overwrite a newer one. Reading the delayed commit back must not lower the acknowledged
-    // position.
+    // A delayed commit can overwrite a newer one. If a read then returns the delayed commit, the acknowledged position
+    // must not move backward.
     if (attempt !== undefined && !this.#isBeforeLast(attempt)) this.acknowledged(attempt, snapshot.nodeId)
     return 'current'
   }

@@ -31,7 +31,10 @@ function readWithRetries(client: GroupClient, history: GroupHistory, partition: 
   })
 }
 
-/** C5: new members must form a stable group in time and be assigned all partitions. They leave afterwards. */
+/**
+ * C5: new members must form a stable group before the deadline, and all partitions must be assigned to them. After the
+ * check, the members leave the group.
+ */
 export function checkStable(
   world: ClientWorld,
   history: GroupHistory,

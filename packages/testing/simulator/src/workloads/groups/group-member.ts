@@ -12,13 +12,18 @@ import { commitOffset, readOffset } from './group-offsets.ts'
 
 export interface MemberOptions {
   readonly name: string
-  /** The instance id of a static member (KIP-345), or null. The member's next process takes over the membership. */
+  /**
+   * The instance id of a static member (KIP-345), or null. When a static member restarts, the new process takes over
+   * its membership.
+   */
   readonly instanceId: string | null
   readonly topics: readonly string[]
   readonly sessionTimeoutMs: number
   readonly rebalanceTimeoutMs: number
   readonly heartbeatMs: number
-  /** An active member commits, leaves and rejoins at random. Other members just stay in the group. */
+  /**
+   * An active member randomly commits offsets, leaves the group and rejoins it. Other members just stay in the group.
+   */
   readonly activeMember: boolean
 }
 

@@ -6,7 +6,10 @@ interface Acked {
   readonly end: number
 }
 
-/** A leader's response whose end offset is below an offset that was acknowledged before the request. */
+/**
+ * A response from a leader that reports an end offset lower than an offset that had already been acknowledged when the
+ * request was sent.
+ */
 interface Shortfall extends Claim {
   readonly missing: readonly Acked[]
 }
@@ -26,9 +29,9 @@ export interface EndOffsetQuery {
 
 /**
  * Checks the end offsets that leaders report for one partition (P12). The end offset never decreases within a leader
- * epoch. A deposed leader may report a stale offset. However, once a record is acknowledged in an epoch, the end offset
- * must be past that record in that epoch and all later ones. A record's epoch is not known until the record has been
- * read.
+ * epoch. A deposed leader may report a stale offset. However, once a record has been acknowledged in some epoch, every
+ * end offset that is reported in that epoch or a later one must be past that record. A record's epoch is not known
+ * until the record has been read.
  */
 export class OffsetClaims {
   readonly #name: string

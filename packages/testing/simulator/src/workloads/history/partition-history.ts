@@ -154,9 +154,9 @@ export class PartitionHistory {
   }
 
   /**
-   * Returns the offsets of a batch, except those that may have been deleted. A replica that restarted its log after
-   * those offsets has no state for the producer. If the producer retries an unacknowledged batch, that replica appends
-   * it again.
+   * Returns the offsets of a batch, except those that may have been deleted. If a replica restarted its log at a later
+   * offset, it has no state for the producer. If the producer then retries an unacknowledged batch, that replica
+   * appends the batch a second time.
    */
   #offsetsLeft({ places, recordCount }: Send): readonly number[] {
     return places.filter((place) => place + recordCount > this.deletions.most)
@@ -175,7 +175,10 @@ export class PartitionHistory {
     if (places.length > possible) throw this.#violation('duplicate', message)
   }
 
-  /** Checks that a batch is at its acknowledged offset, provided that the batch is idempotent or was sent only once. */
+  /**
+   * Checks that a batch is stored at the offset at which it was acknowledged. The check applies only if the batch is
+   * idempotent or was sent only once.
+   */
   #checkAckedOffset(send: Send): void {
     const { kind, attempts, ackedAt } = send
     if (ackedAt === undefined || (kind !== 'idempotent' && attempts > 1)) return

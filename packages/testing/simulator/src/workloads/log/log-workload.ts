@@ -14,8 +14,8 @@ import { TailReader } from './tail-reader.ts'
 const HOSTS = 2
 
 /**
- * Creates producers, consumers, and other clients that query offsets or occasionally delete records. The topics must
- * already exist.
+ * Creates producers and consumers, as well as clients that query offsets or occasionally delete records. The topics
+ * must already exist.
  */
 export function createLogWorkload(
   worldOf: WorldOf,

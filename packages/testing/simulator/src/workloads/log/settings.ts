@@ -1,7 +1,10 @@
 import type { Random } from '@gregor/base'
 
 export interface LogWorkloadSettings {
-  /** The number of producers of each kind: idempotent, non-idempotent with acks=all, and acks=1. */
+  /**
+   * The number of producers of each kind. The kinds are idempotent producers, non-idempotent producers with acks=all,
+   * and producers with acks=1.
+   */
   readonly idempotentProducers: number
   readonly allProducers: number
   readonly oneProducers: number

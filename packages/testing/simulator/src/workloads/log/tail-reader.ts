@@ -7,7 +7,7 @@ import type { LogHistory } from '../history/log-history.ts'
 import { ClientFetchSession } from './fetch-session.ts'
 import { advance, ask, startOf, type Asked, type ReadPosition } from './read-position.ts'
 
-/** One in N fetches, chosen at random, rewinds to an earlier offset. */
+/** On average, one in every N fetches rewinds to an earlier offset. These fetches are chosen at random. */
 const REREAD_ONE_IN = 20
 
 /** The fetch loop for one broker. It sends one fetch at a time, for all partitions that it reads from that broker. */

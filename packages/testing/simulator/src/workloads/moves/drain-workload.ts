@@ -48,7 +48,7 @@ export class DrainWorkload implements Workload {
     while (left === undefined) left = await this.#replicasLeft()
     this.#process.die()
     if (left.length === 0) return
-    throw new Violation('P17', `broker ${this.#settings.brokerId} was drained, but has ${left.join(', ')}`)
+    throw new Violation('P17', `broker ${this.#settings.brokerId} was drained, but it still has ${left.join(', ')}`)
   }
 
   async #setDrain(): Promise<boolean> {

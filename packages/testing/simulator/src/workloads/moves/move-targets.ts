@@ -1,4 +1,4 @@
-/** Uses the requests and responses to track which replica sets a partition may end up with. */
+/** Tracks the replica sets that a partition may end up with, based on the requests and responses. */
 export class MoveTargets {
   readonly #initial: readonly number[]
   /** Every replica set that has ever been the target of a reassignment. A cancellation restores one of these sets. */
@@ -21,8 +21,8 @@ export class MoveTargets {
   }
 
   /**
-   * The replicas that a rollback restores. kafka-reassign-partitions would have saved them before sending the last
-   * request.
+   * The replicas to restore in a rollback. These are the replicas that kafka-reassign-partitions would have saved
+   * before it sent the last request.
    */
   get last(): readonly number[] {
     return this.#last

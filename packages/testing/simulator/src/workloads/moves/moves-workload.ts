@@ -42,10 +42,13 @@ interface MoveOutcome extends ReassignmentRequest {
 }
 
 const PARTITIONS_MAX = 3
-/** In one of N cases, a second request is sent while the partitions are still being reassigned. */
+/** With a probability of 1 in N, a second request is sent while the partitions are still being reassigned. */
 const REDIRECT_ONE_IN = 2
 const REDIRECT_MS_MAX = 25
-/** How many of every ten requests are cancellations. The first request and later requests have different rates. */
+/**
+ * The number of requests out of every ten that are cancellations. The first request uses a different rate than later
+ * requests do.
+ */
 const CANCELLATIONS_OF_10 = { first: 1, second: 5 }
 const ROLLBACKS_OF_10 = 1
 const OTHER_FACTORS_OF_10 = 3

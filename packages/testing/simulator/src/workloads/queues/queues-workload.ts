@@ -148,7 +148,9 @@ class QueuesWorkload implements Workload {
     })
   }
 
-  /** Q10: once the workers accept every record, each group reaches the end of every partition and has no lag. */
+  /**
+   * Q10: once the workers start accepting every record, each group reaches the end of every partition and has no lag.
+   */
   async #waitUntilDone(): Promise<void> {
     const operator = this.#operator
     let last = { left: '', sinceMs: operator.nowMs }

@@ -46,7 +46,10 @@ export interface QueueSettings {
 export const queueSteps = ['join', 'fetch', 'delivered', 'acknowledge', 'reject', 'confirmed', 'reset'] as const
 export type QueueStep = (typeof queueSteps)[number]
 
-/** The range of a wall clock's offset from the clients' clock. A clock that is behind has a negative offset. */
+/**
+ * The range of possible offsets between a wall clock and the clients' clock. A clock that is behind the clients' clock
+ * has a negative offset.
+ */
 export interface ClockRange {
   readonly leastMs: number
   readonly mostMs: number

@@ -94,7 +94,7 @@ export class CommittedReader {
     if (data.divergingEpoch.endOffset >= 0) {
       throw log.violation(
         'P13',
-        `${this.#process.name}, at offset ${this.offset}, received a response saying that records it has read were truncated`
+        `${this.#process.name} is at offset ${this.offset} and received a response indicating that records it had already read were truncated`
       )
     }
     return data

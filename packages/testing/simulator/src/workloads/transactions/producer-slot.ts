@@ -14,7 +14,10 @@ export interface ProducerSlotOptions extends TransactionalClientOptions {
   readonly life: Life
 }
 
-/** The percentage of transactions in which the process is killed, or another one is started with the same id. */
+/**
+ * The percentage of transactions during which the process is killed, and the percentage during which a second process
+ * is started with the same id.
+ */
 const KILLED_OF_100 = 8
 const RIVAL_OF_100 = 6
 const KILL_MS_MAX = 800
@@ -58,7 +61,8 @@ export class ProducerSlot {
   }
 
   /**
-   * Called before a transaction starts. It may schedule the death of the process or the start of a competing process.
+   * Called before a transaction starts. It may schedule this process to be killed, or schedule a competing process to
+   * start.
    */
   endanger(process: ClientProcess): void {
     const { random, scheduler } = this.#world

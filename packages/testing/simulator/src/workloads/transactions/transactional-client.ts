@@ -114,7 +114,7 @@ export class TransactionalClient implements ProducerState {
         return 'done'
       }
       // After a transaction timeout, a producer that uses the old protocol is fenced. A KIP-890 producer is not fenced.
-      // It gets an error that reports a different outcome for the transaction.
+      // Instead, it gets an error indicating that the transaction had a different outcome.
       if (implicit && errorCode === ErrorCode.PRODUCER_FENCED) this.history.fenced(transaction, this.#takeover)
       const rejection = rejections.get(errorCode ?? -1)
       if (rejection !== undefined) {

@@ -8,7 +8,10 @@ import type { TransactionLog } from './transaction-log.ts'
 const RECORDS_MAX = 3
 const ABORTS_OF_100 = 20
 const STALLS_OF_100 = 4
-/** The percentage of transactions that end immediately. The previous transaction's markers may still be in flight. */
+/**
+ * The percentage of transactions that end immediately. When such a transaction ends, the previous transaction's markers
+ * may still be in flight.
+ */
 const IDLE_OF_100 = 10
 
 /** Runs a producer that writes to a few partitions in each transaction and commits most transactions. */

@@ -4,8 +4,8 @@ import { createTaken, drop, take, unassigned, type Share, type Taken } from './s
 import { balanceUnequal } from './uniform-unequal.ts'
 
 /**
- * Kafka's "uniform" assignor. The number of partitions per member differs by at most one. Subject to that constraint,
- * members keep their previous partitions. Racks are ignored, as in Kafka 4.0 and later.
+ * Kafka's "uniform" assignor. The partition counts of any two members differ by at most one. Subject to that
+ * constraint, members keep their previous partitions. Racks are ignored, as in Kafka 4.0 and later.
  */
 export const assignUniformly: Assignor = (input) => {
   if (input.members.length === 0) return new Map()
@@ -63,7 +63,10 @@ function balanceEqual({ partitionCounts }: AssignorInput, shares: readonly Share
   }
 }
 
-/** Releases one partition of the topic that the member has the most partitions of, so that topics stay spread out. */
+/**
+ * Releases one of the member's partitions. The partition is taken from the topic in which the member owns the most
+ * partitions, so that each topic stays spread across the members.
+ */
 function giveBack(share: Share, taken: Taken): void {
   let most: number[] | undefined
   let mostTopic = ''

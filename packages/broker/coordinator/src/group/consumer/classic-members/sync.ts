@@ -41,7 +41,10 @@ function respond(context: GroupContext, group: ConsumerGroup, request: SyncGroup
   return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, protocolType, protocolName, assignment }
 }
 
-/** In v5+, SyncGroup must name the protocol that JoinGroup returned, which is the member's first one (KIP-559). */
+/**
+ * In v5+, SyncGroup must name the protocol that JoinGroup returned, which is the first protocol in the member's list
+ * (KIP-559).
+ */
 function contradicts(
   { classicMemberMetadata }: ClassicMember,
   { protocolType, protocolName }: SyncGroupRequest

@@ -3,7 +3,7 @@ import { ErrorCode } from '@gregor/protocol'
 import type { AcknowledgementBatch } from '@gregor/protocol/messages/share-acknowledge'
 import { type Acknowledgement, AcknowledgeType, type Delivery, type Verdict } from '../history.ts'
 
-/** A record whose lock a worker believes it holds. */
+/** A record that a worker believes it has locked. */
 export interface Held {
   readonly partition: number
   readonly delivery: Delivery

@@ -53,7 +53,10 @@ export class GroupAdmin {
     }
   }
 
-  /** Retries until the group is empty and has these start offsets. Returns true if every request got a response. */
+  /**
+   * Sets the group's start offsets, and retries until the group is empty and the change succeeds. Returns true if every
+   * request got a response.
+   */
   async reset(startOffsets: readonly number[], onStep: QueueEnvironment['onStep']): Promise<boolean> {
     const partitions = startOffsets.map((startOffset, partitionIndex) => ({ partitionIndex, startOffset }))
     const message = { groupId: this.#group.groupId, topics: [{ topicName: queueTopics.jobs, partitions }] }

@@ -71,7 +71,8 @@ export class ShareSession {
     const held = response.responses.flatMap(({ partitions }) =>
       partitions.flatMap((data) => {
         this.#takeOutcome(sent, { ...data, errorCode: data.acknowledgeErrorCode })
-        // A deposed leader does not return ordered records, even though their delivery may have been persisted.
+        // A deposed leader does not return records to a group that is ordered by key, even though it may already have
+        // persisted their delivery.
         const history = histories[data.partitionIndex]!
         if (data.errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER && history.group.orderedByKey)
           history.unansweredFetches++
@@ -116,7 +117,10 @@ export class ShareSession {
     return new SentAcknowledgements(decisions, this.#nowMs)
   }
 
-  /** The request includes a partition only to add it, to remove it or to acknowledge its records. */
+  /**
+   * The request includes a partition only if the partition is being added to the session, is being removed from it, or
+   * has records to acknowledge.
+   */
   #fetchMessage(wanted: readonly number[], sent: SentAcknowledgements) {
     const { exact, maxRecords, maxBytes, maxWaitMs } = this.#options.fetchSettings
     const before = this.#partitions

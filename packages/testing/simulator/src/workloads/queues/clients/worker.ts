@@ -111,7 +111,8 @@ export class Worker {
   }
 
   /**
-   * Processes the records in `held`. A record is removed as soon as the worker has chosen its outcome or abandoned it.
+   * Processes the records in `held`. A record is removed from `held` as soon as the worker has either chosen an outcome
+   * for the record or abandoned the record.
    */
   async #work(session: ShareSession, held: Map<string, Held>): Promise<Decision[]> {
     const { activeMember, group, counts } = this.#options
@@ -153,7 +154,7 @@ export class Worker {
     await session.acknowledge([{ partition, delivery: { ...other, acknowledgements: [] }, verdict: 'release' }])
   }
 
-  /** Keeps processing the records until after the lock duration has passed. */
+  /** Spends longer than the lock duration processing the records. */
   async #workLong(session: ShareSession, held: readonly Held[]): Promise<void> {
     const { lockMs } = this.#options.group
     const renewals = held.map((one): Decision => ({ ...one, verdict: 'renew' }))

@@ -6,8 +6,8 @@ import { byRecord, CERTAIN_SHARE, certainDeliveries, type Evidence, heldUntilMs,
 const JITTER_SHARE = 0.8
 
 /**
- * Checks the deliveries of each record, ordered by leader epoch rather than by time. A deposed leader may deliver each
- * record one more time before it steps down. Such a leader cannot persist any state.
+ * Checks the deliveries of each record in leader epoch order rather than in chronological order. A deposed leader may
+ * deliver each record one more time before it steps down, but it cannot persist any state.
  */
 export function checkAttempts(evidence: Evidence, round: Round): void {
   const all = byRecord(round.deliveries)

@@ -39,7 +39,7 @@ export function checkDeadLetters(evidence: Evidence): void {
         if (isAccepted && !mayRestart && !mayBeDeleted(evidence, record, Infinity)) return false
         return mayHaveDied(evidence, { letter, record, deliveries })
       })
-      if (!hasCause) fail('belongs to a record that was accepted or should not have been dead-lettered')
+      if (!hasCause) fail('belongs to a record that either was accepted or should not have been dead-lettered')
     }
   }
 }

@@ -43,7 +43,9 @@ export function certainDeliveries(evidence: Evidence, { resetTo, mayRestart, del
   )
 }
 
-/** No locks exist below the log start offset, so the leader accepts every acknowledgement for those offsets. */
+/**
+ * There are no locks below the log start offset, so the leader accepts any acknowledgement for an offset in that range.
+ */
 export function mayBeDeleted({ records }: Evidence, { offset }: { readonly offset: number }, atMs: number): boolean {
   const { deletedSinceMs } = records.get(offset)!
   return deletedSinceMs < Infinity && deletedSinceMs <= atMs

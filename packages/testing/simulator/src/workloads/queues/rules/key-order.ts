@@ -2,7 +2,10 @@ import { groupBy } from '@gregor/base'
 import { type Delivery, describeDelivery, type Round } from '../history.ts'
 import { certainDeliveries, type Evidence, heldUntilMs, mayBeDeleted, mayBeExpired } from './evidence.ts'
 
-/** Q6: a record is delivered only after all earlier records with its key, and never while one of them is in flight. */
+/**
+ * Q6: a record is delivered only after all earlier records with the same key have been delivered, and never while one
+ * of them is in flight.
+ */
 export function checkKeyOrder(evidence: Evidence, round: Round): void {
   const { history, records } = evidence
   if (!history.group.orderedByKey) return
