@@ -45,10 +45,7 @@ export interface Origin {
   readonly voters: readonly string[]
 }
 
-/**
- * `origin` is added last. It is written to the marker file in the metadata directory only after everything else is
- * durable.
- */
+/** `origin` is written last, to the metadata directory's marker file, once everything else is durable. */
 export interface Marker {
   readonly origin?: Origin
   readonly borrowed?: readonly BorrowedSegment[]

@@ -7,9 +7,7 @@ export function isFastNode(version: string): boolean {
   return Number.parseInt(version, 10) >= FAST_MAJOR
 }
 
-/**
- * Returns undefined if this version of Node is already fast. `version` has the same format as process.versions.node.
- */
+/** Returns undefined if this version of Node is already fast. `version` is formatted like process.versions.node. */
 export function nodeAdvice(version: string): string | undefined {
   if (isFastNode(version)) return undefined
   return (

@@ -31,10 +31,7 @@ export interface IsrChange {
    * set, `isr` is empty.
    */
   readonly withdraw?: boolean
-  /**
-   * Set if the leader is low on disk space. Another replica in `isr` should take over, provided that the replica has
-   * enough space.
-   */
+  /** Set if the leader is low on disk space. Another replica in `isr` should take over if it has enough space. */
   readonly handOver?: boolean
   /** If set, the leader is asking to raise its leader epoch to at least this value. Nothing else is changed. */
   readonly leaderEpochMin?: LeaderEpoch
@@ -62,10 +59,7 @@ export type TierChange = { readonly topicId: TopicId } & (
       readonly kind: 'empty' | 'swept' | 'forget'
     }
   | {
-      /**
-       * Adopts a topic that was deleted in a cluster that no longer exists. The topic is treated as if it had just been
-       * deleted.
-       */
+      /** Adopts a topic that was deleted in a cluster that no longer exists, and treats it as newly deleted. */
       readonly kind: 'keep'
       readonly manifest: TopicManifest
     }
@@ -157,10 +151,7 @@ export interface ControllerNode {
   readonly image: MetadataImage
   /** Listeners are called in the order in which they were added. Returns a function that unsubscribes. */
   onDelta(listener: DeltaListener): () => void
-  /**
-   * Whether this node is the active controller. It is active if it leads the quorum and has applied all entries from
-   * earlier terms.
-   */
+  /** True if this node is the active controller: it leads the quorum and has applied all entries from earlier terms. */
   readonly isActive: boolean
   /** The quorum leader according to this node, or NO_BROKER if it is unknown. */
   readonly leaderId: BrokerId

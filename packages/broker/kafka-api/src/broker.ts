@@ -49,10 +49,7 @@ export interface BrokerOptions {
   readonly ports: BrokerPorts
 }
 
-/**
- * The parts of the broker that are needed to serve clients without going through a Kafka listener. The usual rules
- * apply to these clients too.
- */
+/** The parts of the broker that are needed to serve clients without a Kafka listener. The usual rules still apply. */
 export interface BrokerInside {
   readonly dispatcher: Dispatcher
   /** Dispatches the broker's own requests, without ACLs or quotas. */

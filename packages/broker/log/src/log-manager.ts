@@ -255,10 +255,7 @@ class FileLogManager implements LogManager {
     }
   }
 
-  /**
-   * Throws if the log cannot be opened safely because an offline log dir may hold the only copy of the log, or a newer
-   * copy.
-   */
+  /** Throws if opening the log is unsafe because an offline log dir may hold its only copy or a newer copy. */
   #rejectIfUncertain(name: string, places: readonly LogDir[]): void {
     const [first] = [...this.#unreachable, ...this.#gone]
     if (first === undefined || places.some(({ path }) => !this.#history.missed(path))) return

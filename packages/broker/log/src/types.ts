@@ -21,10 +21,7 @@ export type { AbortedTransaction }
 /** 'flushed': flushedOffset has moved, or the log has failed. 'start': savedStartOffset or tierEndOffset has moved. 'room': `room` has changed. */
 export type LogProgress = 'flushed' | 'start' | 'room'
 
-/**
- * 'short' means that produce requests are rejected so that disk space remains available for other work. 'full' means
- * that writes have to wait.
- */
+/** 'short': produce requests are rejected to leave disk space for other work. 'full': writes have to wait. */
 export type DiskSpaceState = 'enough' | 'short' | 'full'
 
 export interface LogIdentity {
@@ -165,10 +162,7 @@ export interface PartitionLog {
   readonly sizeBytes: number
   /** Whether the log's disk has space for more records. */
   readonly room: DiskSpaceState
-  /**
-   * Set if the disk has failed, if the log is damaged (CorruptLogError), or if the log has been closed. Once this is
-   * set, appends are rejected.
-   */
+  /** Set if the disk has failed, or if the log is damaged (CorruptLogError) or closed. Appends are then rejected. */
   readonly failure: Error | undefined
 
   /**
@@ -178,10 +172,7 @@ export interface PartitionLog {
    */
   appendAsLeader(records: Buffer, options: LeaderAppendOptions): Result<AppendedBatch, AppendRefusal>
 
-  /**
-   * Whether offsets may be missing. This is the case if the log is compacted, was compacted in the past, or was
-   * replicated from a compacted log.
-   */
+  /** Whether offsets may be missing because the log is or was compacted, or was replicated from a compacted log. */
   readonly mayHaveGaps: boolean
 
   /**
@@ -223,9 +214,7 @@ export interface PartitionLog {
   /** Stores logEndOffset as the start of `epoch`, so that even an epoch with no records is known (KIP-279). */
   startEpoch(epoch: LeaderEpoch): void
 
-  /**
-   * Finds the first local record at or after the timestamp. Returns undefined if there is no such record below `upTo`.
-   */
+  /** Finds the first local record at or after the timestamp. Returns undefined if there is none below `upTo`. */
   offsetForTimestamp(timestampMs: TimestampMs, upTo: Offset): Promise<TimestampedOffset | undefined>
   /** Finds the local record with the largest timestamp (KIP-734). */
   maxTimestampOffset(upTo: Offset): Promise<TimestampedOffset | undefined>

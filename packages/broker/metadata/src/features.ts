@@ -13,10 +13,7 @@ export interface Feature {
    * supports no level above this one.
    */
   readonly firstLevel: number
-  /**
-   * The level at which a new cluster starts. It is used only if it is higher than `firstLevel` and the initial voters
-   * support it.
-   */
+  /** A new cluster starts at this level only if it is higher than `firstLevel` and the initial voters support it. */
   readonly foundingLevel?: number
   /** The level cannot be changed, because other state would have to change with it. */
   readonly fixed?: true

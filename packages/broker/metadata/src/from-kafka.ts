@@ -3,10 +3,7 @@ import type { MetadataImage } from './types.ts'
 
 const prefix = 'kafka:'
 
-/**
- * Builds the incarnation id that `gregor migrate` assigns. It consists of a prefix followed by the broker's last Kafka
- * incarnation id.
- */
+/** Builds the id that `gregor migrate` assigns: a prefix followed by the broker's last Kafka incarnation id. */
 export const kafkaIncarnationId = (incarnationId: string): string => prefix + incarnationId
 
 /** Whether a broker was migrated from Apache Kafka and has not yet registered as a Gregor broker. */

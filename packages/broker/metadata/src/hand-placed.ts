@@ -35,10 +35,7 @@ export function handPlaced(
   return (partition) => kept.has(partition)
 }
 
-/**
- * Returns the records that remove expired manual placements. An expired placement is removed even if its topic has been
- * deleted.
- */
+/** Returns the records that remove expired manual placements, including those whose topics have been deleted. */
 export function endedHandPlaced(image: Pick<ConfigurationsImage, 'configResources'>, wallMs: number): ConfigRecord[] {
   return [...image.configResources()]
     .filter(({ type }) => type === RESOURCE_TYPE)

@@ -63,9 +63,7 @@ export interface ReplicationLimits {
   readonly reconnectMsMax: number
   /** How long a follower waits before it retries a failed partition, if the stream itself is still working. */
   readonly followRetryMs: number
-  /**
-   * If an ISR member has been disconnected for this long, it stops counting toward min.insync.replicas for new writes.
-   */
+  /** After being disconnected for this long, an ISR member stops counting toward min.insync.replicas for new writes. */
   readonly reachGraceMs: number
   /** How long to wait before retrying an ISR change that the controller rejected or did not respond to. */
   readonly isrRetryMs: number

@@ -67,10 +67,7 @@ export interface FetchEntry {
 
 /** Memory for the records of one fetch. It is requested once, before the first read. */
 export interface FetchMemory {
-  /**
-   * Returns the number of bytes that may be read now, from 0 to `wantedBytes`. At least `atLeastBytes` are available in
-   * the log.
-   */
+  /** Returns how many bytes may be read now, from 0 to `wantedBytes`. The log has at least `atLeastBytes` available. */
   tryTake(atLeastBytes: number, wantedBytes: number): number
   /**
    * Waits for memory after `tryTake` has returned 0. Calls `granted` once memory is available, or calls it with 0 on
@@ -223,10 +220,7 @@ export interface Replicas {
    * state. `onRecords` receives complete batches in order. Rejects if this broker loses leadership.
    */
   scan(topicId: TopicId, partition: PartitionIndex, onRecords: (records: Buffer) => void): Promise<void>
-  /**
-   * Checks whether this broker, or a leader that this broker follows, may have lost leadership without knowing it. This
-   * call is cheap.
-   */
+  /** Cheaply checks whether this broker, or a leader that it follows, may have lost leadership without knowing it. */
   isolation(): Isolation | undefined
   onLeadership(listener: (event: LeadershipEvent) => void): void
 }

@@ -4,9 +4,7 @@ import type { BrokerEpoch, BrokerId } from '@gregor/base'
 const USUAL_GAP_MS = 300
 /** When timers fire this late on average, all timeouts are doubled. */
 const DOUBLING_DELAY_MS = 25
-/**
- * The delay is averaged over this many timer firings. The effect of a single process pause wears off within seconds.
- */
+/** The delay is averaged over this many timer firings. The effect of one process pause wears off within seconds. */
 const DELAYS_AVERAGED = 20
 /** Upper limit of the timeout multiplier. */
 const SLOWNESS_MAX = 10

@@ -86,10 +86,7 @@ export interface PeerHandlers {
   readonly follow: (stream: PeerStream<LeaderMessageInput, FollowerMessage>, peer: PeerIdentity) => void
   /** This handler may delay calling `listen` until its code has been loaded. */
   readonly relay: (stream: PeerStream<RelayResponseInput, RelayRequest>, peer: PeerIdentity) => void
-  /**
-   * Expected failures should be reported in the response. If this function throws, the error is logged and the caller
-   * gets a 'broken' PeerError.
-   */
+  /** Report expected failures in the response. A thrown error is logged, and the caller gets a 'broken' PeerError. */
   readonly call: (request: CallRequest, peer: PeerIdentity) => Promise<CallResponseInput>
 }
 

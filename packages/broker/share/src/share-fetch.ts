@@ -180,10 +180,7 @@ export class ShareFetch implements Waiter {
     if (delivered.acquired.length > 0) this.#delivered.set(partition, delivered)
   }
 
-  /**
-   * Waits for records. If there is more to scan (for example, scheduled records), this method just yields to the event
-   * loop instead of waiting.
-   */
+  /** Waits for records, or just yields to the event loop if there is more to scan (for example, scheduled records). */
   #wait(untilMs: number): Promise<void> {
     const { clock, scheduler } = this.#options.ports
     const partitions = [...this.#entries.keys()]

@@ -55,10 +55,7 @@ const stillLoading: Refusal = {
   errorMessage: "The partition leader is still loading the group's locks. Try again"
 }
 
-/**
- * The error that a fetch returns for each kind of fencing. If the value is undefined, the fetch reloads the state
- * instead of returning an error.
- */
+/** The error that a fetch returns for each kind of fencing. If it is undefined, the fetch reloads the state instead. */
 const FETCH_REFUSALS: Readonly<Record<Fencing, Refusal | undefined>> = {
   'other-leader': notLeader('This broker no longer leads the partition'),
   'state-replaced': undefined,
@@ -267,9 +264,7 @@ export class SharePartition implements LogWatcher {
 
   // --- lifecycle
 
-  /**
-   * Releases all locks. If `refusal` is set, fetches fail with that error. If it is not set, fetches reload the state.
-   */
+  /** Releases all locks. If `refusal` is set, fetches fail with that error. Otherwise, they reload the state. */
   close(refusal: Refusal | undefined): void {
     if (this.closed !== undefined) return
     this.closed = { refusal }

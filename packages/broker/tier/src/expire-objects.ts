@@ -16,9 +16,7 @@ interface Expiring {
 /** How long to wait for followers to persist a new log start offset. After a timeout, the next round tries again. */
 const START_TIMEOUT_MS = 10_000
 
-/**
- * Returns the objects that are below the log start offset, plus any expired objects that belong to a divergent history.
- */
+/** Returns the objects below the log start offset, plus any expired objects that belong to a divergent history. */
 export function obsoleteObjects({ log, catalog, services }: Expiring): TierObject[] {
   const used = new Set(catalog.chain.map(({ object }) => object))
   const retentionMs = log.config['cleanup.policy'].includes('delete') ? log.config['retention.ms'] : -1

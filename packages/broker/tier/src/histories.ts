@@ -4,10 +4,7 @@ import type { Stamp } from './core/object-keys.ts'
 import type { TierPorts } from './ports.ts'
 import { noteHistory } from './topics/history-notes.ts'
 
-/**
- * Manages the topic histories that are in this broker's metadata, as well as the copies of those histories in the
- * bucket.
- */
+/** Manages the topic histories that are in this broker's metadata, as well as their copies in the bucket. */
 export class Histories {
   readonly #ports: Pick<TierPorts, 'bucket' | 'image'>
   /** All partitions of a topic share a single write of the topic's history. */

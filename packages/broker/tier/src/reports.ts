@@ -42,10 +42,7 @@ export interface TierReport extends LogIdentity {
   readonly toUpload: Backlog & {
     /** Undefined if there is nothing to upload. */
     readonly hold: UploadHold | undefined
-    /**
-     * The time at which this leader's upload backlog started. Uploads that are delayed by a config do not count as
-     * backlog.
-     */
+    /** When this leader's upload backlog started. Uploads that are delayed by a config do not count as backlog. */
     readonly sinceMs: number | undefined
   }
   readonly toDelete: Backlog

@@ -1,8 +1,6 @@
 import type { Address, ClientContext } from '@gregor/client'
 
-/**
- * The admin port of a node. The CLI identifies the node by its address, whereas a broker identifies it by its node id.
- */
+/** The admin port of a node. The CLI identifies the node by its address, whereas a broker uses the node id. */
 export type AdminServer = Address & { readonly id: number }
 
 export interface AdminRequest {

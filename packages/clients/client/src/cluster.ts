@@ -43,10 +43,7 @@ export class Cluster {
     this.#advice = options.advice
   }
 
-  /**
-   * Connects to the first reachable broker. Tries the bootstrap addresses first, and then the brokers that are listed
-   * in the metadata.
-   */
+  /** Connects to the first reachable broker. Tries the bootstrap addresses first, then the brokers in the metadata. */
   async any(): Promise<Connection> {
     if (this.#any?.open === true) return this.#any
     const failures: KafkaError[] = []

@@ -27,9 +27,7 @@ export interface Route {
   readonly isReadOnly?: true
   /** Set for a GET route that delivers its data only once. HEAD is rejected, because it would discard the data. */
   readonly consumes?: true
-  /**
-   * The name of a query parameter. If a GET request to this route includes the parameter, the request joins a group.
-   */
+  /** The name of a query parameter. A GET request to this route joins a group if it includes this parameter. */
   readonly joinsBy?: string
   readonly handle: (request: HttpRequest) => HttpResponse | Promise<HttpResponse>
 }

@@ -11,10 +11,7 @@ import { register, type Setting } from './proposals.ts'
 interface Kind<Input, Output> {
   /** `administer` requires a permission on the cluster, regardless of the scope. */
   readonly action: Action | 'administer'
-  /**
-   * True if the change sets a value. Such changes are idempotent. They require a valid name, and the registry must have
-   * room for them.
-   */
+  /** True if the change sets a value. Such changes are idempotent, and need a valid name and room in the registry. */
   readonly sets: boolean
   readonly decide: (setting: Setting, input: Input) => Decision<Output> | Promise<Decision<Output>>
 }

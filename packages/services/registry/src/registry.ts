@@ -44,10 +44,7 @@ export class Registry {
     return this.#resolved({ ...content, subject: use.subject, version: use.version, deleted: use.deleted })
   }
 
-  /**
-   * Returns the schema that a record refers to. The context in which the id is looked up is determined by the subjects
-   * of the record's topic.
-   */
+  /** Returns the schema that a record refers to. The topic's subjects determine the context for the id lookup. */
   async schemaInTopic(caller: Caller, tag: SchemaTag, topic: string): Promise<ResolvedSchema | undefined> {
     const ofValue = await this.schemaOf(caller, tag, `${topic}-value`)
     return ofValue === undefined || topicOf(ofValue.subject) === topic

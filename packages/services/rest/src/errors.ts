@@ -40,10 +40,7 @@ export const faultCodes = {
   busy: RestCode.unavailable
 } as const
 
-/**
- * This error code is sent with HTTP status 503, so that load balancers and `curl --retry` back off and retry. Confluent
- * sends it with status 500.
- */
+/** Sent with HTTP status 503 (Confluent uses 500), so that load balancers and `curl --retry` back off and retry. */
 const RETRIABLE_CODE = 50003
 
 export function restError(code: RestCode, message: string): HttpError {

@@ -25,10 +25,7 @@ export interface Summary {
   observe(value: number): void
 }
 
-/**
- * A metrics registry. Lookups are too slow for hot paths, so look up an instrument once for each label set and keep a
- * reference to it.
- */
+/** A metrics registry. Lookups are too slow for hot paths, so look up an instrument once per label set and keep it. */
 export interface Metrics {
   counter(definition: MetricDefinition, labels?: Readonly<Record<string, string>>): Counter
   gauge(definition: MetricDefinition, labels?: Readonly<Record<string, string>>): Gauge

@@ -1,9 +1,6 @@
 const KNOWN_MAX = 1000
 
-/**
- * Memoizes `resolve` for each distinct set of overrides. If thousands of topics have the same overrides, `resolve` is
- * called only once.
- */
+/** Calls `resolve` only once for each distinct set of overrides, even if thousands of topics share that set. */
 export function oncePerOverrides<Value extends object>(
   resolve: (overrides: ReadonlyMap<string, string>) => Value
 ): (overrides: ReadonlyMap<string, string>) => Value {

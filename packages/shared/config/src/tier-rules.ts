@@ -3,9 +3,7 @@ import type { TopicConfigValues } from './keys/topic-keys.ts'
 const AS_RETENTION = -2
 const UNLIMITED = -1
 
-/**
- * Describes the first conflict between the effective configs of a tiered topic, if any (KIP-405, KIP-950, KIP-1241).
- */
+/** Describes the first conflict, if any, between a tiered topic's effective configs (KIP-405, KIP-950, KIP-1241). */
 export function tieredConfigProblem(config: TopicConfigValues): string | undefined {
   if (config['cleanup.policy'].includes('compact')) {
     return 'A topic with remote.storage.enable=true needs cleanup.policy=delete or an empty policy: objects in the bucket are never compacted'

@@ -24,10 +24,7 @@ export interface LeaderState {
   readonly progress: Map<NodeId, Progress>
   /** Index of the empty entry that opened the term. */
   readonly termStart: number
-  /**
-   * A membership change may be pending at or below this index. New changes must wait until this index has been applied
-   * (R9).
-   */
+  /** A membership change may be pending at or below this index. New changes wait until the index is applied (R9). */
   pendingConfIndex: number
   /** Proposals that are not committed yet. */
   readonly uncommitted: SizedQueue

@@ -31,10 +31,7 @@ export interface Ready {
   readonly snapshot: Snapshot | undefined
   /** Messages that depend only on state that is already durable. */
   readonly messages: readonly RaftMessage[]
-  /**
-   * Messages that cannot be sent until a vote, entry or term is durable. The vote, entry or term may belong to this
-   * Ready or to an earlier one.
-   */
+  /** Messages that cannot be sent until a vote, entry or term from this Ready or an earlier one is durable. */
   readonly messagesAfterPersist: readonly RaftMessage[]
   /** The entries that are both committed and durable on this member. */
   readonly committedEntries: readonly Entry[]

@@ -2,10 +2,7 @@ import type { NodeId } from './types.ts'
 
 export interface Write {
   readonly ready: number
-  /**
-   * The index of the last valid entry in this write, or 0 if there is none. This index is lowered when entries are
-   * overwritten.
-   */
+  /** The index of this write's last valid entry, or 0 if there is none. It is lowered when entries are overwritten. */
   stableTo: number
   /** Index of the snapshot that the write installs, or 0 if there is none. */
   readonly snapshotIndex: number

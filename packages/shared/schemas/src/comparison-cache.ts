@@ -1,9 +1,6 @@
 import type { Finding } from './language.ts'
 
-/**
- * The maximum number of findings. Longer lists are not useful, and they cost memory because each pair of types has its
- * own list.
- */
+/** Longer lists of findings are not useful, and they cost memory because each pair of types has its own list. */
 export const FINDINGS_MAX = 20
 
 /** Compares each pair of types once. To end recursion, a pair is assumed compatible while it is being compared. */

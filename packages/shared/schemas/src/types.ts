@@ -52,10 +52,7 @@ export interface SchemaFacts {
   readonly fingerprint: string
   /** For Avro, the fingerprint with references inlined. Otherwise the same as `fingerprint`. */
   readonly resolvedFingerprint: string
-  /**
-   * For Avro, this is the full name of the type. For Protobuf, it is the full name of the first message. For JSON
-   * Schema, it is the title.
-   */
+  /** The full name of the type (Avro), the full name of the first message (Protobuf), or the title (JSON Schema). */
   readonly recordName: string | undefined
   /** Protobuf only: the full name of each message, keyed by its dot-separated indexes (`0`, `1.0`). */
   readonly messageNames: ReadonlyMap<string, string>

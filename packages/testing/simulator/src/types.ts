@@ -40,9 +40,7 @@ export interface ObservedNode {
   readonly metadataLosses: number
   /** Whether a bit was flipped in one of the node's logs. If so, the node may replace a log with a new one. */
   readonly damaged: boolean
-  /**
-   * True if one of the node's log directories has failed. The node then recreates the lost logs in another directory.
-   */
+  /** True if one of the node's log directories has failed. The node then recreates the lost logs in another one. */
   readonly lostDir: boolean
 }
 

@@ -127,9 +127,7 @@ export class TestCluster implements AsyncDisposable {
     await keepAlive(this.#deleteGroups(call))
   }
 
-  /**
-   * A client that is still running might auto-create the topic with default settings before this method can create it.
-   */
+  /** A client that is still running might auto-create the topic with default settings before this method creates it. */
   async #recreate(call: string, name: string, options: TopicOptions): Promise<void> {
     const endMs = this.#time.nowMs + ADMIN_MS_MAX
     for (;;) {

@@ -12,9 +12,7 @@ import type { BrokerProcess } from './broker-process.ts'
 /** The member epoch that a member sends to leave the group permanently (KIP-848). */
 const LEAVING = -1
 
-/**
- * The function that removes members from each type of group. A group of any other type is treated as a classic group.
- */
+/** The function that removes members from each type of group. Any other type is treated as a classic group. */
 const removers: Readonly<Record<string, typeof removeMembers>> = { consumer: removeConsumers, share: removeWorkers }
 
 /** Deletes the groups that a broker coordinates. Resolves with the errors. */

@@ -1,10 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import type { Socket } from 'node:net'
 
-/**
- * Each input line is a list of process groups. When the input ends, the script kills the groups that were listed on the
- * last line.
- */
+/** Each input line lists process groups. When the input ends, the script kills the groups on the last line. */
 const script = `trap '' HUP INT TERM
 while read -r line; do groups=$line; done
 for group in $groups; do kill -s KILL -- "-$group" 2>/dev/null; done`

@@ -13,10 +13,7 @@ import { lastTasks } from './run.ts'
 
 /** The time between SIGTERM and SIGKILL. */
 const GRACE_MS = 5000
-/**
- * Each job runs in its own process group. That way, Ctrl-C does not reach the job, and the job can be stopped together
- * with its child processes.
- */
+/** Each job has its own process group, so that Ctrl-C does not reach it and it can be stopped with its children. */
 const hasGroups = process.platform !== 'win32'
 
 /** Rejects if the command cannot be started. If `keepsOutputFree` is set, all output of the command goes to stderr. */
@@ -86,10 +83,7 @@ function signalAll(child: ChildProcess, signal: NodeJS.Signals): void {
   }
 }
 
-/**
- * This check runs before any job is acquired, because a delivery attempt is wasted every time the program fails to
- * start.
- */
+/** Runs before any job is acquired, because each failure to start the program wastes a delivery attempt. */
 async function checkProgram(name: string): Promise<void> {
   const paths = name.includes('/') ? [name] : (process.env['PATH'] ?? '').split(delimiter).map((at) => join(at, name))
   for (const path of paths) if (await isExecutable(path)) return checkInterpreter(path)

@@ -1,9 +1,6 @@
 import type { WriteStream } from 'node:tty'
 
-/**
- * The interval between status lines. The interval is long so that a log file stays small even if the command runs for
- * hours.
- */
+/** The interval between status lines is long, so that a log file stays small even if the command runs for hours. */
 const LINE_EVERY_MS = 60_000
 const CLEAR_LINE = '\r\u001B[K'
 

@@ -126,10 +126,7 @@ async function checkKilled(
   )
 }
 
-/**
- * `cleanEpochs` holds the broker epoch that each log directory recorded at its clean shutdown, if the shutdown was
- * clean (KIP-966).
- */
+/** `cleanEpochs` holds the broker epoch that each log directory recorded if it was shut down cleanly (KIP-966). */
 function lastRun({ nodeId }: KafkaNode, { image }: KafkaMetadata, cleanEpochs?: readonly number[]): Origin['run'] {
   const broker = image.brokers.get(nodeId)
   if (broker === undefined) refuse(`Broker ${nodeId} is not registered in Kafka's metadata. ${restartKafka}`)

@@ -43,10 +43,7 @@ export function settingsAfterMigration(
   return settings
 }
 
-/**
- * Rejects directories that belong to Kafka, before anything is written. If Gregor ran on them, Kafka's records would
- * appear to be lost.
- */
+/** Runs before anything is written. If Gregor ran on Kafka's directories, Kafka's records would appear to be lost. */
 export function rejectKafkaDirectory({ logDirs, metadataDir }: Directories): void {
   // A Gregor topic could have the same name as Kafka's metadata log.
   if (existsSync(join(metadataDir, 'metadata'))) return

@@ -17,7 +17,7 @@ import type { FoundNode } from './read-node.ts'
 import { retryIfDeleted, scanFile } from './scan-file.ts'
 
 const STREAMS_TYPES = { first: 17, last: 23 }
-/** Kafka 4.0 used these record types to cache topic metadata. Later versions of Kafka ignore them too. */
+/** Kafka 4.0 used these record types to cache topic metadata. Gregor ignores them, as do later versions of Kafka. */
 const OBSOLETE_TYPES = new Set([4, 9])
 
 /** A record blocks the migration if the coordinator would be unable to find or read that record. */
@@ -139,10 +139,7 @@ function reportSkipped(records: readonly (SkippedRecord & { readonly log: FoundL
   }
 }
 
-/**
- * Finds metadata problems before the downtime begins. Otherwise, those problems would cause the post-migration check to
- * fail.
- */
+/** Finds metadata problems before the downtime begins. Otherwise, they would make the post-migration check fail. */
 function checkImported(inventory: Inventory, imported: MetadataImage, findings: Findings): void {
   const misplaced = inventory.logs.flatMap((log) =>
     [...new Set(log.entries.map(({ owner }) => owner))]

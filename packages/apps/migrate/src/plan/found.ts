@@ -1,6 +1,4 @@
-/**
- * The state can be 'running' only in a dry run, because a real migration never reads the files while Kafka is running.
- */
+/** 'running' occurs only in a dry run, because a real migration never reads the files while Kafka is running. */
 export type KafkaState = 'stopped' | 'killed' | 'running'
 
 export interface FoundLog {
@@ -32,9 +30,6 @@ export interface FoundLog {
 export interface FoundDir {
   readonly path: string
   readonly logs: readonly FoundLog[]
-  /**
-   * Lists stray directories, the target directories of replica moves, and any directories that Kafka was about to
-   * delete.
-   */
+  /** Stray directories, the target directories of replica moves, and any directories that Kafka was about to delete. */
   readonly leftovers: readonly string[]
 }

@@ -52,10 +52,7 @@ export interface NodeConfig {
   readonly logDirs: readonly string[]
   readonly metadataDir: string
   readonly rack: string | undefined
-  /**
-   * Undefined if the admin server is disabled. `asked` is true if the config sets the port explicitly. In that case,
-   * the port must be free.
-   */
+  /** Undefined if the admin server is disabled. `asked` means that the config sets the port, so it must be free. */
   readonly admin: { readonly host: string; readonly port: number; readonly asked: boolean } | undefined
   readonly values: BrokerConfigValues
   readonly broker: BrokerConfig
@@ -248,10 +245,7 @@ function strayListenerWarnings({ explicit }: BrokerConfig, names: readonly strin
   })
 }
 
-/**
- * Returns the voters of a new quorum, or the bootstrap nodes of an existing one. `rpc` is set only if this node is a
- * controller.
- */
+/** Returns the voters of a new quorum or the bootstrap nodes of an existing one. `rpc` is set only on a controller. */
 function readQuorum(
   values: BrokerConfigValues,
   nodeId: number,

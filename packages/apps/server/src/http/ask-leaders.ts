@@ -9,10 +9,7 @@ interface Scope {
   readonly partition?: number | undefined
 }
 
-/**
- * Reads a numeric query parameter. The parameter is valid only if the query also contains the parameter whose name is
- * given in `needs`.
- */
+/** Reads a numeric query parameter, which is valid only if the query also contains the parameter named by `needs`. */
 export function numberIn({ query }: Pick<HttpRequest, 'query'>, name: string, needs: string): number | undefined {
   const text = query.get(name)
   if (text === null) return undefined

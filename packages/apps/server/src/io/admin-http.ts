@@ -33,10 +33,7 @@ interface Connection {
 
 /** The timeout for receiving the first byte of a connection, and for receiving the headers of a request. */
 const ARRIVAL_MS = 10_000
-/**
- * This is longer than the idle timeout of load balancers, so a load balancer never reuses a connection that the server
- * is closing.
- */
+/** This exceeds the idle timeout of load balancers, so they never reuse a connection that the server is closing. */
 const KEEP_ALIVE_MS = 65_000
 /** Number of connections reserved for metrics and health checks. */
 const RESERVED_FOR_METRICS = 10

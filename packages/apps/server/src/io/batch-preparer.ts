@@ -16,10 +16,7 @@ interface Job extends Omit<PreparationTask, 'batch'> {
   readonly reject: (error: Error) => void
 }
 
-/**
- * The maximum number of bytes in flight, set high enough to keep the worker busy. A batch that exceeds this limit is
- * sent on its own.
- */
+/** The limit on bytes in flight, set high enough to keep the worker busy. A larger batch is sent on its own. */
 const WINDOW_BYTES = 4 * 1024 * 1024
 /** An idle worker exits after this time to free its memory. Starting a new one takes about 100 ms. */
 const IDLE_MS = 300_000

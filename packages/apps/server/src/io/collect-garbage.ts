@@ -11,10 +11,7 @@ const IDLE_POLL_INTERVAL_MS = 400
 /** An idle process never collects garbage, so a collection is forced once the pool has released this many bytes. */
 const TRIMMED_BYTES_MIN = 8 * 1024 * 1024
 
-/**
- * Triggers a garbage collection whenever buffer memory approaches `bytesMax`. This stays in effect for the lifetime of
- * the process.
- */
+/** For the lifetime of the process, triggers a garbage collection whenever buffer memory approaches `bytesMax`. */
 export function limitBuffers(bytesMax: number): void {
   const collect = garbageCollector()
   const pacer = new CollectionPacer(bytesMax)

@@ -94,10 +94,7 @@ function memoryLimit(): number {
   return constrained > 0 ? Math.min(constrained, totalmem()) : totalmem()
 }
 
-/**
- * The values come from an in-memory kernel file, which is read synchronously. The gauges stay at 0 if the file does not
- * exist.
- */
+/** Reads the values synchronously from an in-memory kernel file. The gauges stay at 0 if the file does not exist. */
 function trackDiskBytes(metrics: Metrics): void {
   const read = metrics.gauge(processMetrics.diskReadBytes)
   const written = metrics.gauge(processMetrics.diskWriteBytes)

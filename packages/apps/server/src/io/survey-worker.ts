@@ -8,10 +8,7 @@ const HEAD_BYTES_MAX = 4096
 /** In a directory with thousands of files, only the newest files are read. Their names sort last. */
 const HEADS_PER_DIRECTORY = 16
 
-/**
- * The worker for `SurveyThreads`. Synchronous I/O is harmless here, and it is ten times cheaper than going through the
- * thread pool.
- */
+/** The worker for `SurveyThreads`. Synchronous I/O is harmless here, and ten times cheaper than the thread pool. */
 const port = parentPort!
 const buffer = Buffer.alloc(HEAD_BYTES_MAX)
 

@@ -15,10 +15,7 @@ export interface UnexpectedClientsOptions {
 const portText = (port: number): string =>
   `port ${port}, which carries gRPC traffic between the nodes of the cluster (controller.listener.names)`
 
-/**
- * Logs a warning when a client connects to the inter-node port by mistake. The warning includes the type of client and
- * the correct address.
- */
+/** Warns when a client connects to the inter-node port by mistake, naming the client type and the correct address. */
 export function warnOfUnexpectedClients({
   port,
   listener,

@@ -3,10 +3,7 @@ import { join } from 'node:path'
 import { BROKERS_DIRECTORY } from '@gregor/log'
 import type { HostConfig } from '../host/host-config.ts'
 
-/**
- * Warns about data that was left behind by brokers that no longer run on this host, for example because
- * `gregor.processes` was lowered.
- */
+/** Warns about data left by brokers that no longer run on this host, e.g. because `gregor.processes` was lowered. */
 export function warnOfUnserved({ file, processes }: Pick<HostConfig, 'file' | 'processes'>): string[] {
   const served = new Set(processes.map(({ config }) => String(config.nodeId)))
   return file.logDirs

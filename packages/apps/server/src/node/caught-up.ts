@@ -17,10 +17,7 @@ const keyOf = ({ topicId, partition }: PartitionImage): string => `${topicId}-${
 export class CaughtUp {
   readonly #controller: Controller
   readonly #nodeId: BrokerId
-  /**
-   * The replicas that have not caught up since the broker's registration changed. Undefined means that none of the
-   * replicas has caught up.
-   */
+  /** The replicas that have not caught up since the broker's registration changed. Undefined means all replicas. */
   #pending: ReadonlySet<string> | undefined
 
   constructor(controller: Controller, nodeId: BrokerId) {

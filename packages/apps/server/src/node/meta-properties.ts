@@ -18,10 +18,7 @@ export interface DirectoryIdentity {
    * or if it was given a new id when the metadata log was recreated.
    */
   readonly storageId?: string | undefined
-  /**
-   * `gregor.metadata.sealed`: ever since this key was set, the metadata log has been written only by versions that seal
-   * it.
-   */
+  /** `gregor.metadata.sealed`: since this key was set, only versions that seal the metadata log have written to it. */
   readonly sealed: boolean
 }
 

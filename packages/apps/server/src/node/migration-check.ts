@@ -13,10 +13,7 @@ interface MigrationCheck {
   readonly start: (node: RunningNode) => { stop(): Promise<void> } | undefined
 }
 
-/**
- * Starts the post-migration check, which verifies that the data served by the cluster matches the data in Kafka's
- * files.
- */
+/** Starts the post-migration check, which verifies that the data served by the cluster matches Kafka's files. */
 export async function openMigrationCheck(
   { run, metadata }: MigratedNode,
   { config, logger }: { readonly config: NodeConfig; readonly logger: Logger }

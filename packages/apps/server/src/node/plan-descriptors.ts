@@ -48,9 +48,7 @@ export function planDescriptors(limit: number, uses: DescriptorUses): Descriptor
   return { limit, logFiles, connections: free - logFiles }
 }
 
-/**
- * Returns a startup warning if there are not enough file descriptors for the partitions. Otherwise returns undefined.
- */
+/** Returns a startup warning if there are not enough file descriptors for the partitions. */
 export function descriptorWarning(
   { limit, logFiles, connections }: DescriptorPlan,
   uses: DescriptorUses & { readonly partitions: number }

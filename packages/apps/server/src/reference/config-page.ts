@@ -33,10 +33,7 @@ function defaultOf(key: ConfigKey): string {
 const markers = ({ own, dynamic, dynamicForListener }: ConfigKey): string =>
   [own && '(own) ', dynamic && '(dynamic) ', dynamicForListener && '(dynamic for a listener) '].filter(Boolean).join('')
 
-/**
- * Describes the allowed values in the same way as the error messages, but omits any limits that come only from the
- * numeric type.
- */
+/** Describes the allowed values as the error messages do, but omits any limits that come only from the numeric type. */
 function allowedValues(key: ConfigKey): string {
   const { type, min, max, also } = key
   if (type === 'string' || type === 'class' || type === 'password' || type === 'list' || type === 'boolean') {

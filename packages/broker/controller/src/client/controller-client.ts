@@ -124,10 +124,7 @@ export class RetryingControllerClient implements ControllerClient {
     )
   }
 
-  /**
-   * Sends a request to the active controller. If the response is NOT_CONTROLLER or is lost, the request is retried
-   * until the timeout expires.
-   */
+  /** Sends a request to the active controller. Retries on NOT_CONTROLLER or a lost response until the timeout. */
   async #request(request: () => CallRequestInput, requestOptions: RequestOptions): Promise<CallResponse> {
     const { what, timeoutMs, onResent, abortReason } = requestOptions
     const { clock, leader } = this.#options

@@ -15,10 +15,7 @@ export interface PartitionChange {
   readonly replicas?: readonly BrokerId[]
   /** Defaults to the current ISR. */
   readonly isr?: readonly BrokerId[]
-  /**
-   * A broker that may be missing some acknowledged records. Until the broker catches up, it is elected only as a last
-   * resort.
-   */
+  /** A broker that may be missing acknowledged records. Until it catches up, it is elected only as a last resort. */
   readonly untrusted?: BrokerId | undefined
   /** A broker that has lost its log. The broker cannot become leader until it has caught up. */
   readonly wiped?: BrokerId | undefined

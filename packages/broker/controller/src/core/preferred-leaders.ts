@@ -35,10 +35,7 @@ export class PreferredLeaders {
     this.#returning.set(preferred, nowMs + PREFERRED_RETURN_DELAY_MS)
   }
 
-  /**
-   * Returns the records that move leadership back to the preferred leader, for each partition that is due for such a
-   * move.
-   */
+  /** Returns the records that move leadership back to the preferred leader wherever such a move is due. */
   due(state: ControllerState, nowMs: number): MetadataRecord[] {
     const config = state.config.values
     if (!config['auto.leader.rebalance.enable']) return []

@@ -39,9 +39,7 @@ const accessErrors = /Input\/output error|Permission denied|not permitted|Read-o
 
 type FailureKind = 'damage' | 'locked' | 'other'
 
-/**
- * Determines whether the error was caused by a corrupt file, or instead by the disk, the settings or another process.
- */
+/** Determines whether a corrupt file caused the error, as opposed to the disk, the settings or another process. */
 export function explained(error: unknown): { readonly reason: string; readonly kind: FailureKind } {
   const cause = ((error as { readonly cause?: unknown }).cause ?? error) as Error & { readonly code?: string }
   const { code = '', message } = cause

@@ -1,9 +1,6 @@
 import { crc32 } from 'node:zlib'
 
-/**
- * The number of leading bytes that are enough to identify a value. This works because each value starts with a checksum
- * of its remaining bytes.
- */
+/** This many leading bytes are enough to identify a value, because each value starts with a checksum of the rest. */
 const HEAD_BYTES = 64
 
 /**

@@ -38,10 +38,7 @@ export function decodeOrigin(value: Uint8Array): QuorumOrigin {
   return JSON.parse(unsealed(value, 'the origin').toString()) as QuorumOrigin
 }
 
-/**
- * A seal is stored with each write. A valid seal proves that the write it belongs to and all earlier writes are
- * complete.
- */
+/** A seal is stored with each write. A valid seal proves that its write and all earlier writes are complete. */
 export interface Seal {
   readonly sequence: number
   /** Checksum of the entire content after the write. */

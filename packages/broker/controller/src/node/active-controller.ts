@@ -25,10 +25,7 @@ export interface ActiveControllerOptions {
   readonly operationSeconds: Histogram
 }
 
-/**
- * Holds the operation's response if its records have been committed up to `index`. Otherwise, it holds the reason for
- * the failure.
- */
+/** The operation's response if its records have been committed up to `index`, or else the reason for the failure. */
 export type RunResult<Response> =
   | { readonly ok: true; readonly response: Response; readonly index: number }
   | { readonly ok: false; readonly refusal: Refusal }
@@ -124,10 +121,7 @@ export class ActiveController {
     return true
   }
 
-  /**
-   * Rejects an oversized change up front. For any other change, replays the proposed records without waiting for them
-   * to be committed.
-   */
+  /** Rejects an oversized change up front. Otherwise, replays the records without waiting for them to be committed. */
   #propose(
     records: readonly MetadataRecord[],
     index: number,

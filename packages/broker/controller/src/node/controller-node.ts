@@ -239,10 +239,7 @@ class Node implements ControllerNode {
     if (this.#options.registers !== false) this.#session.start()
   }
 
-  /**
-   * Any node can serve inter-broker requests and queries for the quorum state. All other requests must go to the active
-   * controller.
-   */
+  /** Any node can serve inter-broker requests and quorum state queries. The rest must go to the active controller. */
   async #call(request: CallRequest, peer: PeerIdentity): Promise<CallResponseInput> {
     const { serveBroker, serveMisplacedState } = this.#options
     if (request.misplacedState !== undefined && serveMisplacedState) return serveMisplacedState(request.misplacedState)

@@ -79,10 +79,7 @@ export class QuorumChanges {
     })
   }
 
-  /**
-   * A leader would be unable to respond after removing itself, so it resigns first. The new leader handles the retried
-   * request.
-   */
+  /** A leader could not respond after removing itself, so it resigns first. The new leader handles the retry. */
   async #handOver(): Promise<Refusal> {
     const { clock, raft } = this.#options
     const deadlineMs = clock.monotonicMs() + CHANGE_WAIT_MS

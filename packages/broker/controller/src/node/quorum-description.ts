@@ -25,9 +25,7 @@ export interface QuorumSituation {
   readonly version: number
 }
 
-/**
- * DescribeQuorum (55): the leader, voters and observers of the metadata log. As in Kafka, end offsets are exclusive.
- */
+/** DescribeQuorum (55): the metadata log's leader, voters and observers. As in Kafka, end offsets are exclusive. */
 export function describeQuorum(
   { topics }: DescribeQuorumRequest,
   situation: QuorumSituation
@@ -53,10 +51,7 @@ export function describeQuorum(
   }
 }
 
-/**
- * A broker advertises its admin server in its configs. A controller-only node must advertise its admin server here
- * instead.
- */
+/** A broker advertises its admin server in its configs. A controller-only node must advertise it here instead. */
 function adminListener(
   { image, status, adminPort = 0 }: QuorumSituation,
   host: string

@@ -99,10 +99,7 @@ class Session {
     this.#send({ registered: { brokerEpoch: this.#epoch } })
   }
 
-  /**
-   * If another incarnation appears to be alive, this method probes it first. If the other incarnation does not respond,
-   * the new one replaces it.
-   */
+  /** If another incarnation appears to be alive, it is probed first and is replaced if it does not respond. */
   async #tryRegister(active: ActiveController, request: RegisterRequest): Promise<RunResult<RegisterResponse>> {
     const register = () => active.run((state, context) => registerBroker(state, request, context))
     const first = await register()

@@ -30,10 +30,7 @@ const leaderCheck = { everyMs: 1_000, count: 3 }
 /** The number of rounds between warnings while there is no leader. This yields about one warning per minute. */
 const ROUNDS_PER_WARNING = 20
 
-/**
- * Ensures that this node has a leader, that this node's address is known, and that this node starts voting as early as
- * possible.
- */
+/** Ensures that this node has a leader, that its own address is known, and that it starts voting as soon as it can. */
 export class MembershipMonitor {
   readonly #options: MembershipMonitorOptions
   #askingToVote = false
@@ -101,10 +98,7 @@ export class MembershipMonitor {
     if (this.#wantsVote()) void this.#askToVote()
   }
 
-  /**
-   * If the node has run with a different directory in the meantime, the votes and acks from that run are missing from
-   * this directory.
-   */
+  /** If the node has since run with a different directory, this directory lacks the votes and acks from that run. */
   #suspendWhileReplaced(): void {
     const { raft, image, nodeId } = this.#options
     raft.suspendVoting(raft.appliedIndex < this.#replacedAt || this.#isOtherDirectory(image.quorumMembers.get(nodeId)))
@@ -123,10 +117,7 @@ export class MembershipMonitor {
     return mayBootstrap && this.#shouldVote() === false && vacancies(image).length > 0 && !isDraining(image, nodeId)
   }
 
-  /**
-   * Whether this directory should be a voter according to the metadata. Undefined if the metadata has no record of the
-   * directory.
-   */
+  /** Whether the metadata says that this directory should be a voter. Undefined if the directory is not recorded. */
   #shouldVote(): boolean | undefined {
     const { nodeId, directoryId, image } = this.#options
     const member = image.quorumMembers.get(nodeId)

@@ -184,10 +184,7 @@ export class QuorumClient {
     }
   }
 
-  /**
-   * Logs that a peer rejected this node because of a problem that only the peer can detect: wrong cluster, wrong node
-   * or duplicate node id.
-   */
+  /** Logs a rejection for a problem that only the peer can detect: wrong cluster, wrong node or duplicate node id. */
   #logRejection(place: object, message: string): void {
     if (this.#logged.has(message) || this.#logged.size >= REJECTIONS_MAX) return
     this.#logged.add(message)

@@ -53,10 +53,7 @@ export interface QuorumMembershipOptions {
   readonly book: AddressBook
   /** Called when the other nodes have learned this node's new directory id after the loss of its metadata log. */
   readonly onReadmitted: () => Promise<void>
-  /**
-   * Called once the directory has a metadata log. Raft does not start until the callback has recorded that the log
-   * exists.
-   */
+  /** Called once the directory has a metadata log. Raft waits until the callback has recorded that the log exists. */
   readonly onMember: () => Promise<void>
   readonly onFeatures: (nodeId: BrokerId, features: string) => void
   readonly onFailure: (error: Error) => void

@@ -40,10 +40,7 @@ export interface RecoveryPlan {
   /** The newest copy of the metadata. The recovered quorum starts from this copy. */
   readonly source: { readonly nodeId: BrokerId; readonly term: number; readonly index: number; readonly topics: number }
   readonly nodes: readonly ExaminedNode[]
-  /**
-   * True if a majority of the voters may still have their logs. If so, starting those voters may make the recovery
-   * unnecessary.
-   */
+  /** True if a majority of the voters may still have their logs, so starting them may make the recovery unnecessary. */
   readonly mayBeNeedless: boolean
   readonly partitionsAtRisk: readonly PartitionAtRisk[]
   /** The single atomic write to this node's metadata log that performs the recovery. */

@@ -2,9 +2,7 @@ import { BrokerId, type Clock } from '@gregor/base'
 import type { FailureDetector } from '@gregor/rpc'
 import { noNode, type NodeId, type RaftMessage, type SoftState } from 'raft-ts'
 
-/**
- * A follower expects to hear from its leader regularly, and a leader expects to hear from all other members regularly.
- */
+/** A follower expects to hear regularly from its leader, and a leader from all other members. */
 export class QuorumLiveness {
   readonly #clock: Clock
   readonly #detector: FailureDetector

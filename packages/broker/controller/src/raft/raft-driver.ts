@@ -75,9 +75,7 @@ export interface RaftDriverOptions {
   readonly timing: RaftTiming
   /** A new snapshot is taken once the entries since the previous snapshot add up to this many bytes. */
   readonly snapshotIntervalBytes: number
-  /**
-   * Whether a member's current directory differs from the directory that the applied metadata lists for that member.
-   */
+  /** Whether a member's current directory differs from the one that the applied metadata lists for that member. */
   readonly hasOtherDirectory: (member: NodeId) => boolean
   readonly detector: FailureDetector
   readonly clock: Clock

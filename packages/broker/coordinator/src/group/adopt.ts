@@ -68,10 +68,7 @@ function isOffsetMissing({ context, superseded }: Adopting, { key, value }: Offs
   return own === undefined || own.commitTimestampMs < value!.commitTimestampMs
 }
 
-/**
- * Adds a topic only if this partition has never held state for that topic, because re-adding a topic resets its
- * progress.
- */
+/** Adds a topic only if this partition has never held state for it, because re-adding a topic resets its progress. */
 function missingShareStates(
   { context: { state, cluster }, superseded }: Adopting,
   { group, value }: Extract<GroupRecord, { readonly type: 'share-states' }>,

@@ -16,10 +16,7 @@ import { decodeShareRecord, encodeShareRecord } from './share/record-codec.ts'
 /** The int16 record type that starts each key in __consumer_offsets. Before 0.9, Kafka used type 0 for offsets. */
 const KeyType = { legacyOffset: 0, offset: 1, group: 2 } as const
 
-/**
- * The newest version that is readable by Kafka 2.1 and later. Starting with version 4, offset values include a topic
- * id.
- */
+/** The newest version that Kafka 2.1 and later can read. From version 4 on, offset values include a topic id. */
 const GROUP_VALUE_VERSION = 3
 const OFFSET_VALUE_VERSION = 3
 const OFFSET_VALUE_VERSION_WITH_TOPIC_ID = 4

@@ -7,10 +7,7 @@ import { topicsWithState } from './share/state-partitions.ts'
 /** Selects either all records or only the committed ones. */
 export type View = 'newest' | 'committed'
 
-/**
- * Tracks which keys have been deleted or replaced, so that older state from another partition cannot undo those
- * changes.
- */
+/** Tracks which keys were deleted or replaced, so that older state from another partition cannot undo those changes. */
 export class Superseded {
   readonly #facts: VersionedMap<string, true>
   readonly #offsets: OffsetStore

@@ -19,10 +19,7 @@ export interface LagPorts {
   stableEnds(broker: number, partitions: readonly LagPartition[]): Promise<readonly (number | undefined)[]>
   /** Like `stableEnds`, but returns the high watermarks. */
   ends(broker: number, partitions: readonly LagPartition[]): Promise<readonly (number | undefined)[]>
-  /**
-   * Returns the timestamp of the batch at an offset, if known. If that offset has been deleted, returns the timestamp
-   * of the oldest batch instead.
-   */
+  /** Returns the timestamp, if known, of the batch at an offset, or of the oldest batch if the offset was deleted. */
   timestampAt(broker: number, position: LagPartition & { readonly offset: number }): Promise<number | undefined>
   /** Returns a topic's retention time, or Infinity if it is unlimited. */
   retentionMs(topic: string): number

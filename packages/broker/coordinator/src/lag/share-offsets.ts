@@ -25,10 +25,7 @@ interface Start extends StateSummary {
 
 const UNKNOWN = -1
 
-/**
- * Builds a group's topic list for DescribeShareGroupOffsets (key 90). `initialized` lists the partitions for which the
- * group has state.
- */
+/** Builds the topic list for DescribeShareGroupOffsets (key 90). `initialized` lists the partitions that have state. */
 export async function describeShareOffsets(
   ports: ShareOffsetPorts,
   { groupId, topics: named }: DescribeShareGroupOffsetsRequestGroup,

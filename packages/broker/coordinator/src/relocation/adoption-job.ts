@@ -8,10 +8,7 @@ const RETRY_MS_MIN = 20
 /** The maximum backoff when requests are waiting for the result. */
 const URGENT_RETRY_MS_MAX = 500
 const RETRY_MS_MAX = 10_000
-/**
- * How long requests wait for the source partition to respond. After that, the requests proceed without that partition's
- * state.
- */
+/** How long requests wait for the source partition to respond before they proceed without its state. */
 const LOADING_MS_MAX = 30_000
 /** A warning is logged after this many failed attempts. That takes about two minutes. */
 const ATTEMPTS_BEFORE_WARNING = 70

@@ -41,14 +41,9 @@ export type RelocationInput<Record> =
   /** All misplaced state has been copied, so the core can stop tracking deletions. */
   | { readonly type: 'relocation-done' }
 
-/**
- * The options for a core that may hold misplaced state, or that may take over misplaced state from another partition.
- */
+/** The options for a core that may hold misplaced state or take over such state from another partition. */
 export interface RelocationCoreOptions {
-  /**
-   * If true, the core remembers its partition's tombstones. This prevents relocated state from restoring something that
-   * was deleted.
-   */
+  /** If true, the core remembers its partition's tombstones, so that relocated state cannot undo a deletion. */
   readonly mayAdopt?: boolean
 }
 

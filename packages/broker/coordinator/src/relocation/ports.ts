@@ -1,9 +1,6 @@
 import type { Misplaced, Release } from './inputs.ts'
 
-/**
- * Asks a partition's leader to do two things: delete the state that is no longer needed, and list the misplaced state
- * that remains.
- */
+/** Asks a partition's leader to delete the state that is no longer needed and list the misplaced state that remains. */
 export interface MisplacedStateRequest {
   readonly partition: number
   readonly releases: readonly Release[]
@@ -27,9 +24,6 @@ export interface RelocationPorts {
   canRelocate(broker: number): boolean
   /** Sends a request to a broker. Rejects if the broker does not respond. */
   ask(broker: number, request: MisplacedStateRequest): Promise<MisplacedStateResponse>
-  /**
-   * Asks the controller to raise the leader epoch to at least this value. Only the leader may make this request. The
-   * request can fail.
-   */
+  /** Asks the controller to raise the epoch to at least this value. Only the leader may ask. The request can fail. */
   raiseLeaderEpoch(partition: number, leaderEpoch: number): Promise<void>
 }

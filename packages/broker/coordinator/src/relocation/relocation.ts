@@ -69,17 +69,12 @@ export class Relocation<Record> {
     return [...this.#jobs.values()].some((job) => job.isLoading)
   }
 
-  /**
-   * Whether requests for a key must wait. The wait is needed when Kafka may have stored the key's state in another
-   * partition.
-   */
+  /** Whether requests for a key must wait because Kafka may have stored the key's state in another partition. */
   isLoadingKey(partition: number, key: string): boolean {
     return this.#jobs.get(partition)?.isLoading === true && this.#misplacedIn(key) !== undefined
   }
 
-  /**
-   * True if Kafka stored this key in a partition that still holds state for the key, and that state may still change.
-   */
+  /** True if Kafka stored this key in a partition that still holds state for it, and that state may still change. */
   awaits(partition: number, key: string): boolean {
     return this.#jobs.get(partition)?.awaits(key) === true
   }

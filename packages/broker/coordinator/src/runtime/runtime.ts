@@ -28,10 +28,7 @@ interface Leadership<Record, Input, Event> {
   failureCount: number
 }
 
-/**
- * Runs one coordinator for each partition that this broker leads in the topic. This is similar to Kafka's
- * CoordinatorRuntime.
- */
+/** Like Kafka's CoordinatorRuntime, runs one coordinator for each partition that this broker leads in the topic. */
 export class CoordinatorRuntime<Record, Input, Event> {
   private readonly options: RuntimeOptions<Record, Input, Event>
   private readonly leaderships = new Map<number, Leadership<Record, Input, Event>>()

@@ -8,10 +8,7 @@ import type { UndoLog } from './undo-log.ts'
 export class VersionedMap<Key, Value> {
   private readonly undoLog: UndoLog
   private readonly newest = new Map<Key, Value>()
-  /**
-   * For each key that has uncommitted changes, holds the value that the key had before each change. The first value in
-   * each list is the committed value.
-   */
+  /** For each key with uncommitted changes, holds its value before each change, starting with the committed value. */
   private readonly previous = new Map<Key, (Value | undefined)[]>()
 
   constructor(undoLog: UndoLog) {

@@ -13,10 +13,7 @@ export interface TransactionCoreOptions extends RelocationCoreOptions {
   readonly settings: TransactionSettings
   /** The leader epoch of the partition. */
   readonly coordinatorEpoch: number
-  /**
-   * Whether another partition may have copied this transactional id. If so, that partition is responsible for ending
-   * the transaction.
-   */
+  /** Whether another partition may have copied this id. If so, that partition must end the transaction. */
   readonly isOffered?: (transactionalId: string) => boolean
 }
 

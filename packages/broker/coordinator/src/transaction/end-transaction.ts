@@ -11,10 +11,7 @@ import type { EndInput } from './inputs.ts'
 import { identityAfter, isExhausted, NONE, prepared, type TransactionMetadata, TransactionVersion } from './metadata.ts'
 import { isPrepared } from './states.ts'
 
-/**
- * If the log did not confirm the append of a transaction's outcome, the coordinator waits this long before it retries
- * the append.
- */
+/** How long the coordinator waits before it retries an unconfirmed append of a transaction's outcome. */
 const CONFIRM_MS = 500
 
 /** EndTxn (key 26). Responds once the outcome is committed. The markers are written afterwards. */
@@ -103,10 +100,7 @@ function onPreparedStored(context: TransactionContext, transactionalId: string, 
   } else armTimeouts(context)
 }
 
-/**
- * Appends the outcome again if the first append was not confirmed. Once the second copy is committed, the first copy is
- * committed too.
- */
+/** Appends the outcome again if the first append was not confirmed. Once the second is committed, so is the first. */
 export function confirmPrepared(context: TransactionContext, transactionalId: string): void {
   const transaction = context.state.transactions.get(transactionalId)
   if (transaction === undefined || !isPrepared(transaction.state)) return

@@ -22,10 +22,7 @@ export function listMisplacedIds(context: TransactionContext, input: InputOf<'li
   context.respond(input.requestId, listed)
 }
 
-/**
- * Whether the transactional id can be moved. If its transaction is committing or aborting, the transaction must
- * complete in this partition before the move.
- */
+/** Whether the id can be moved. A transaction that is committing or aborting must first complete in this partition. */
 function isAtRest({ state: { transactions, ending } }: TransactionContext, transactionalId: string): boolean {
   const transaction = transactions.get(transactionalId)
   if (transaction === undefined || transaction !== transactions.committed(transactionalId)) return false

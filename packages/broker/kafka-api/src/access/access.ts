@@ -72,10 +72,7 @@ export function onCluster<Request, ResponseInput>(
   }
 }
 
-/**
- * Requires a permission on the single resource that the request names. If the client lacks the permission, the entire
- * request is rejected.
- */
+/** Requires a permission on the single resource that the request names. Without it, the entire request is rejected. */
 export function onOne<Request, RequestInput, Response, ResponseInput>(
   _api: Api<Request, RequestInput, Response, ResponseInput>,
   permission: Permission,

@@ -26,10 +26,7 @@ export function topicRefusal(
   return client.may(permission, name) ? undefined : client.refusal(permission, reference.id)
 }
 
-/**
- * If the client asked which operations it is authorized for, this removes the operations that the client may not
- * perform (KIP-430).
- */
+/** If the client asked for its authorized operations, this removes the ones that it may not perform (KIP-430). */
 export function withTopicOperations<
   Described extends {
     readonly name?: string | null | undefined

@@ -27,10 +27,7 @@ const DELAY_MS = 200
 /** The batch size limit. It is about half of the default limit for a topic. */
 const BATCH_BYTES_MAX = 500_000
 const RETRY_MS = 1000
-/**
- * The queue's capacity. When the queue is full, the oldest lines are dropped. The dropped lines can still be found in
- * the broker's log.
- */
+/** When the queue is full, the oldest lines are dropped. They can still be found in the broker's log. */
 const LINES_MAX = 10_000
 const asBroker = { connection: brokerConnection, clientId: 'audit' }
 

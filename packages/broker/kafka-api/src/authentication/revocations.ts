@@ -1,7 +1,4 @@
-/**
- * Calls `onRevoked` when the credential is revoked, or immediately if it has already been revoked. Returns a cancel
- * function.
- */
+/** Calls `onRevoked` when the credential is revoked, or immediately if it already was. Returns a cancel function. */
 export type WatchRevocation = (onRevoked: () => void) => () => void
 
 interface Watch {

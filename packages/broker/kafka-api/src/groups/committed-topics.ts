@@ -35,10 +35,7 @@ interface Naming {
   readonly byId: boolean
 }
 
-/**
- * The time within which a topic should appear in this broker's metadata after it has been created through another
- * broker.
- */
+/** The time within which a topic that was created through another broker should appear in this broker's metadata. */
 const METADATA_WAIT_MS = 250
 
 /** Like `resolveCommittedTopics`, but waits briefly for newer metadata if something is unknown. */

@@ -163,10 +163,7 @@ interface ProduceCall {
   readonly version: number
 }
 
-/**
- * Validates schemas before the transaction is verified, because a batch must be appended as soon as the transaction
- * coordinator has verified it.
- */
+/** Validates schemas first, because a batch must be appended as soon as the transaction coordinator has verified it. */
 async function verifyWithSchemas(ports: Ports, plan: Plan, requested: ProduceCall): Promise<VerifiedEntries> {
   const refused = await checkSchemaEntries(ports, plan.entries, plan.demanding)
   const transactional = plan.transactional.filter(({ entry }) => !refused.has(entry))

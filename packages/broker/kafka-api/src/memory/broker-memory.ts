@@ -14,10 +14,7 @@ export interface MemoryPlan {
   readonly buffers: number
   /** Memory for client requests. It is reserved once a request's size is known and held until the request completes. */
   readonly requests: number
-  /**
-   * Memory for responses to clients. The memory is reserved before the records are read, and it is held until they have
-   * been sent.
-   */
+  /** Memory for responses to clients. It is reserved before the records are read and held until they have been sent. */
   readonly answers: number
   /** Memory for appended records that have not been written to their files yet. */
   readonly unwritten: number

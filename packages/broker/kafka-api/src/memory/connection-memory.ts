@@ -1,9 +1,6 @@
 import type { BrokerMemory } from './broker-memory.ts'
 
-/**
- * The minimum free memory that is needed to read the records for a response. One batch must fit, even if it exceeds the
- * fetch size.
- */
+/** The free memory needed to read the records for a response. One batch must fit, even if it exceeds the fetch size. */
 const READ_BYTES_MIN = 1024 * 1024
 
 /**
@@ -18,17 +15,11 @@ const RESPONSE_SHARE_OF_FREE = 1 / 16
 
 const nothing = (): void => {}
 
-/**
- * Tracks the broker memory that one connection holds. `close` releases all of that memory. Any calls made after `close`
- * have no effect.
- */
+/** Tracks the broker memory that one connection holds. `close` releases all of it, and later calls have no effect. */
 export class ConnectionMemory {
   readonly #memory: BrokerMemory
   #requestBytes = 0
-  /**
-   * The number of bytes reserved for the response that is currently being filled with records. There is at most one
-   * such response at a time.
-   */
+  /** The bytes reserved for the response that is being filled with records. Only one response is filled at a time. */
   #readingBytes = 0
   /** The number of response bytes that the socket has not sent yet. */
   #unsentBytes = 0

@@ -72,10 +72,7 @@ export class MemoryPool {
     return this.#used + bytes <= limit || this.#used === 0
   }
 
-  /**
-   * A `granted` callback may release bytes synchronously. In that case, the loop in the outer call grants those bytes
-   * to the next waiters.
-   */
+  /** If a `granted` callback releases bytes synchronously, the outer call's loop grants them to the next waiters. */
   #grant(): void {
     if (this.#granting) return
     this.#granting = true

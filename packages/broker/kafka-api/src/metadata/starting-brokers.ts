@@ -27,10 +27,7 @@ export class StartingBrokers {
   readonly #ports: StartingBrokersPorts
   readonly #epochs = new Map<BrokerId, BrokerEpoch>()
   readonly #expectedUntilMs = new Map<BrokerId, number>()
-  /**
-   * The epochs of the brokers that were alive according to the metadata on disk. Undefined until that metadata is
-   * loaded.
-   */
+  /** The epochs of the brokers that were alive according to the metadata on disk. Undefined until it is loaded. */
   #aliveBefore: ReadonlyMap<BrokerId, BrokerEpoch> | undefined
   #loading = false
 

@@ -50,10 +50,7 @@ export class FrameReader {
   lease: Lease | undefined
   private pieces: Buffer[] = []
   private bytes = 0
-  /**
-   * A large frame that is still incomplete, along with the bytes received for it so far. Any bytes that follow the
-   * frame are in `pieces`.
-   */
+  /** The bytes received so far for a large, incomplete frame. Any bytes that follow the frame are in `pieces`. */
   private large: LargeFrame | undefined
 
   constructor(frameBytesMax: number) {

@@ -3,10 +3,7 @@ import type { Clock, Logger } from '@gregor/base'
 /** The default minimum interval between two lines of the same kind. */
 const INTERVAL_MS = 1000
 
-/**
- * The default number of message kinds that get their own rate limit in each interval. All other kinds share a single
- * limit.
- */
+/** The default number of message kinds that get their own rate limit in each interval. The rest share one limit. */
 const KINDS_MAX = 100
 
 /** Returns the kind of a message. Messages that differ only in their numbers have the same kind. */

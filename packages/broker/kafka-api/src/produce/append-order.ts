@@ -19,10 +19,7 @@ export class AppendOrder {
     return ready
   }
 
-  /**
-   * Later requests resume one microtask after the caller resumes. This ensures that the caller's batches are appended
-   * first.
-   */
+  /** Later requests resume one microtask after the caller does, so that the caller's batches are appended first. */
   #hold(connection: ClientConnection, ready: Promise<object>): void {
     const tail = ready.then(
       () => {},

@@ -104,10 +104,7 @@ export class ClientQuotas {
     return Math.max(forBytes, Math.min(this.worked.use(client, percentOf(workMs)), this.#windows.lengthMs))
   }
 
-  /**
-   * Counts a new connection. Returns 0 if the connection is allowed. Otherwise, returns how many milliseconds to wait
-   * before closing it.
-   */
+  /** Counts a new connection. Returns 0 if it is allowed, or else how many milliseconds to wait before closing it. */
   chargeConnection(address: string): number {
     if (!this.connected.isSet) return 0
     return Math.min(this.connected.tryUse({ user: normalHost(address), clientId: '' }, 1), this.#windows.lengthMs)

@@ -31,10 +31,7 @@ export interface PreparedRequest {
   readonly pipelined: boolean
   /** CloseConnection is the only error that this method throws or rejects with. */
   run(): ResponseFrame | Promise<ResponseFrame>
-  /**
-   * Called when this response is the next one to be sent. `sent` must be called once the socket has accepted the
-   * response.
-   */
+  /** Called when this response is the next to be sent. `sent` must be called once the socket has accepted it. */
   leaving?(): void
   sent?(): void
 }

@@ -30,10 +30,7 @@ export function shareGroupStateSpec(settings: BrokerConfigValues): CreatableTopi
   }
 }
 
-/**
- * Explains why __share_group_state cannot be created. Returns undefined if the topic already exists, or if enough
- * brokers are alive to create it.
- */
+/** Explains why __share_group_state cannot be created. Returns undefined if it exists or enough brokers are alive. */
 export function stateTopicProblem(image: MetadataImage, settings: BrokerConfigValues): string | undefined {
   if (image.topicByName(internalTopics.shareGroupState) !== undefined) return undefined
   const alive = [...image.brokers.values()].filter(({ fenced }) => !fenced).length

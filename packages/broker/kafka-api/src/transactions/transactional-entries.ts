@@ -40,9 +40,7 @@ export interface TransactionalAppend {
   readonly transactional: readonly TransactionalEntry[]
 }
 
-/**
- * Holds the entries that may be appended. Also holds the outcome of each rejected entry, keyed by the entry's index.
- */
+/** Holds the entries that may be appended, and the outcome of each rejected entry, keyed by the entry's index. */
 export interface VerifiedEntries {
   readonly entries: readonly AppendEntry[]
   readonly refused: ReadonlyMap<number, AppendOutcome>

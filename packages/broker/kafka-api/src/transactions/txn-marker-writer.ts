@@ -90,10 +90,7 @@ interface PlacedTopic {
   readonly partitions: readonly { readonly partitionIndex: number; readonly slot: number }[]
 }
 
-/**
- * Represents the appends for a subset of the markers in a request. The plan holds one error code for each partition of
- * each marker.
- */
+/** The appends for a subset of a request's markers. The plan holds an error code for each partition of each marker. */
 class MarkerPlan {
   readonly #ports: TxnMarkerPorts
   readonly #codes: number[] = []

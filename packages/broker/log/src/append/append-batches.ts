@@ -21,10 +21,7 @@ import { checkWritable } from './check-writable.ts'
 
 const NO_APPEND_TIME = TimestampMs(-1)
 
-/**
- * Validates, stamps and appends batches from a client or a coordinator. Either all of the batches are appended, or none
- * of them are.
- */
+/** Validates, stamps and appends batches from a client or a coordinator. Appends either all of them or none. */
 export function appendAsLeader(
   state: LogState,
   services: LogServices,

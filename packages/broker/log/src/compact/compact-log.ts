@@ -128,10 +128,7 @@ export async function compactLog(
   }
 }
 
-/**
- * Resolves with the offset at which the offset map became full. Resolves with undefined if the map had room for all
- * keys.
- */
+/** Resolves with the offset at which the offset map became full, or with undefined if it had room for all keys. */
 async function noteKeys(
   services: LogServices,
   segments: readonly Segment[],

@@ -22,10 +22,7 @@ export class Throttler {
     this.#rate = new ByteRate(bytesPerSecond, this.#sliceStartMs)
   }
 
-  /**
-   * Wakes any caller whose sleep was based on the old rate. If that rate was low, the sleep could otherwise last for
-   * days.
-   */
+  /** Wakes any caller whose sleep was based on the old rate, because a sleep at a low rate could last for days. */
   set bytesPerSecond(bytes: number) {
     if (bytes === this.#rate.bytesPerSecond) return
     this.#rate.setRate(bytes, this.#clock.monotonicMs())

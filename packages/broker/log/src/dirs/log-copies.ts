@@ -36,9 +36,7 @@ function holdsAllOf({ state: old }: LogCopy, again: LogCopy): boolean {
   return known?.epoch === lastEpoch && known.endOffset >= logEndOffset
 }
 
-/**
- * Whether both copies were written by the same leader and end at the same offset. If so, they have the same records.
- */
+/** Whether both copies were written by the same leader and end at the same offset, and so have the same records. */
 export function isSameLog(one: LogCopy['state'], other: LogCopy['state']): boolean {
   const isEqual = one.logStartOffset === other.logStartOffset && one.logEndOffset === other.logEndOffset
   return isEqual && lastEpochOf(one) === lastEpochOf(other)

@@ -77,9 +77,7 @@ export interface FoundLogDir {
   readonly isEmpty: boolean
   /** The broker epoch at the last clean shutdown, or undefined if the shutdown was unclean. */
   readonly cleanEpoch: number | undefined
-  /**
-   * Maps the directory name of each partition in this log dir to its topic id, or to undefined if the id is not known.
-   */
+  /** Maps the directory name of each partition in this log dir to its topic id, or to undefined if that is unknown. */
   readonly unopened: Map<string, string | undefined>
   readonly futures: ReadonlyMap<string, FutureDirectory>
   readonly saved: Map<string, SavedOffsets>
@@ -100,10 +98,7 @@ export class LogDir implements LogHost {
   readonly lock: DirectoryLock
   readonly diskSpace: DiskSpace
   readonly cleanEpoch: number | undefined
-  /**
-   * The replica moves into this log dir that were left unfinished by the previous run. The map is keyed by partition
-   * directory name.
-   */
+  /** The replica moves into this log dir that the previous run left unfinished, keyed by partition directory name. */
   readonly futures: Map<string, FutureDirectory>
   readonly flusher: FlushScheduler
   readonly journal: Journal
@@ -387,10 +382,7 @@ export class LogDir implements LogHost {
     return this.#checkpoints.get(name)?.cleanedOffset
   }
 
-  /**
-   * Creates the destination directory for a log that is being moved here from another log dir. Resolves with the path
-   * of the new directory.
-   */
+  /** Creates the destination directory for a log that is moving here from another log dir. Resolves with its path. */
   async createFuture({ name, topicId }: { readonly name: string; readonly topicId: TopicId }): Promise<string> {
     const { fileSystem, random, impatient } = this.#context.services
     const directory = join(this.path, futureDirectory(name, Buffer.from(random.bytes(16)).toString('hex')))
@@ -414,10 +406,7 @@ export class LogDir implements LogHost {
     if (!this.has(name)) await this.#checkpoints.forget(name)
   }
 
-  /**
-   * Takes over a log that was copied from another dir, and makes the change durable. Call `adopt` after the old dir has
-   * released the log.
-   */
+  /** Durably takes over a log that was copied from another dir. Call `adopt` after the old dir has released the log. */
   async receive(
     name: string,
     copy: { readonly directory: string; readonly topicId: TopicId; readonly offsets: SavedOffsets }

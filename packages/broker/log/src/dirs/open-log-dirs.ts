@@ -146,10 +146,7 @@ async function listFutures(fileSystem: FileSystem, dir: string): Promise<Map<str
   return futures
 }
 
-/**
- * Returns the log dirs that may have held logs that are still needed, but that are now empty or no longer listed in
- * `log.dirs`.
- */
+/** Returns the log dirs that are now empty or not in `log.dirs`, but may have held logs that are still needed. */
 function goneDirs(history: DirHistory, { directories, logger }: LogSettings): LogDirOfflineError[] {
   const lost = history
     .dirsWith('lost')

@@ -26,9 +26,7 @@ export interface LogDirFilesOptions {
 export interface LogDirFiles {
   readonly fileSystem: FileSystem
   readonly watch: LogDirWatch
-  /**
-   * Retries operations that fail for lack of disk space, memory or file descriptors. The retries stop at a deadline.
-   */
+  /** Retries operations that fail for lack of disk space, memory or file descriptors, up to a deadline. */
   readonly retry: ShortageRetry
   readonly dirOf: (path: string) => string | undefined
   /**

@@ -5,10 +5,7 @@ import { type FileOperation, type OperationWrapper, wrapFile, wrapFileSystem } f
 /** These errors affect only one path. For example, deleting a log's directory does not take its log dir offline. */
 const NAME_CODES: ReadonlySet<string> = new Set(['ENOENT', 'ENOTDIR', 'EISDIR', 'EEXIST', 'ENOTEMPTY', 'ENAMETOOLONG'])
 
-/**
- * An error in one of these read-only operations never takes a log dir offline, because one bad sector does not mean
- * that the disk has failed.
- */
+/** Errors in these read-only operations never take a log dir offline, because one bad sector is not a disk failure. */
 const HARMLESS_KINDS: ReadonlySet<FileOperation['kind']> = new Set(['read', 'look', 'close'])
 
 export function isDiskFailure(error: unknown): boolean {

@@ -49,9 +49,7 @@ interface File {
    * cache treats all bytes as clean (Rebello et al., Can Applications Recover from fsync Failures?, ATC 2020).
    */
   dirty: Range[]
-  /**
-   * The smallest size that the file has had since the last successful sync. Data that was truncated does not reappear.
-   */
+  /** The file's smallest size since the last successful sync. Data that was truncated does not reappear. */
   leastSize: number
 }
 

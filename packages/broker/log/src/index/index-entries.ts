@@ -46,10 +46,7 @@ export class IndexEntries {
     this.#count = Math.min(this.#count, count)
   }
 
-  /**
-   * Returns the number of entries before the first entry that satisfies `isBeyond`. The predicate must also be true for
-   * all later entries.
-   */
+  /** Counts the entries before the first one that satisfies `isBeyond`. All later entries must also satisfy it. */
   countUntil(isBeyond: (buffer: Buffer, at: number) => boolean): number {
     let low = 0
     let high = this.#count

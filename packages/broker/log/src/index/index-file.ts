@@ -99,10 +99,7 @@ export class IndexFile {
     }
   }
 
-  /**
-   * Replaces the entries of an invalid file with the entries from `rebuilt`, up to but not including the first pending
-   * entry.
-   */
+  /** Replaces an invalid file's entries with those from `rebuilt`, up to but not including the first pending entry. */
   replaceLoaded(rebuilt: IndexFile, isPending: (buffer: Buffer, at: number) => boolean): void {
     const entries = new IndexEntries(this.entryBytes)
     entries.append(rebuilt.pending)

@@ -30,10 +30,7 @@ const [open, write, close] = [promisify(fs.open), promisify(fs.write), promisify
 
 let openFiles = 0
 
-/**
- * Aligned buffers for direct writes. The buffers use huge pages, because using small pages can cut the throughput of a
- * virtual disk in half.
- */
+/** Aligned buffers for direct writes. They use huge pages, as small pages can halve a virtual disk's throughput. */
 export class Stages {
   readonly #allocate: () => Uint8Array | undefined
   readonly #unused: Uint8Array[] = []

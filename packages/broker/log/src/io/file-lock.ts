@@ -105,10 +105,7 @@ async function lockBy(
   }
 }
 
-/**
- * On Windows and NFS, a database cannot be removed while it is open. In that case, its directory remains until the lock
- * is released.
- */
+/** On Windows and NFS, an open database cannot be removed, so its directory remains until the lock is released. */
 function tryRemove(directory: string): Promise<void> {
   return fs.rm(directory, { recursive: true, force: true }).catch(() => {})
 }

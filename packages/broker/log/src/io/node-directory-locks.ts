@@ -6,10 +6,7 @@ import { LOCK_FILE, LOCK_HOLDER_FILE, SYSTEM_LOCK_FILE } from '../layout.ts'
 import { lockFile } from './file-lock.ts'
 import { lockedBy, takePidLock } from './pid-lock.ts'
 
-/**
- * The directories that this process has locked, by device and inode. The OS would not stop this process from locking
- * them a second time.
- */
+/** The directories that this process has locked, by device and inode. The OS would let it lock them a second time. */
 const held = new Set<string>()
 
 /** Takes an OS lock on each directory. Also takes the pid lock that earlier versions use. */

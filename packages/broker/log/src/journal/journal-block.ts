@@ -106,10 +106,7 @@ export function encodeBlock(sequence: number, entries: readonly JournalEntry[]):
   return chunks
 }
 
-/**
- * Reads the end position of the table and the length of the payload from the header. The header has not been validated
- * yet.
- */
+/** Reads the table's end position and the payload's length from a header that has not been validated yet. */
 export function blockSizes(header: Buffer): { readonly tableEnd: number; readonly payloadBytes: number } | undefined {
   if (header.length < BLOCK_HEADER_BYTES || header.readUInt32BE(0) !== MAGIC) return undefined
   const tableBytes = header.readUInt32BE(16)

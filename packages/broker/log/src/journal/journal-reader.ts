@@ -26,10 +26,7 @@ export class JournalReader {
     return this.#read(position, ({ tableEnd }) => tableEnd)
   }
 
-  /**
-   * Whether the file has a valid block table that comes after position `from` and has a sequence number of at least
-   * `sequence`.
-   */
+  /** Whether the file has a valid block table after position `from` with a sequence number of at least `sequence`. */
   async hasBlockAfter(from: number, sequence: number): Promise<boolean> {
     // A block may span two chunks of the file.
     const buffer = Buffer.allocUnsafeSlow(PIECE_BYTES + BLOCK_MAGIC.length - 1)

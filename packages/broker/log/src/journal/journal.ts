@@ -24,9 +24,7 @@ export interface JournalOptions {
   readonly fileBytesMax: number
   /** Runs `work`, and retries it if it fails because of a resource shortage. */
   readonly repeat: (work: () => Promise<void>) => Promise<void>
-  /**
-   * Makes a log's journaled data durable in the log's own files. Resolves with true on success and false on failure.
-   */
+  /** Makes a log's journaled data durable in the log's own files. Resolves with whether it succeeded. */
   readonly settle: (name: string) => Promise<boolean>
   /** Called when a block of size `bytes` is durable. `grownBytes` is the amount by which the file grew. */
   readonly onCommit: (bytes: number, grownBytes: number) => void
@@ -209,10 +207,7 @@ export class Journal {
     return Math.min(GROWTH_BYTES_MAX, Math.floor(this.#options.fileBytesMax / GROWTHS_PER_FILE))
   }
 
-  /**
-   * The current file, or undefined if a new file is needed. A full file stays in use until the previous file is
-   * released.
-   */
+  /** The current file, or undefined if a new one is needed. A full file is used until the previous one is released. */
   get #usableFile(): JournalFile | undefined {
     const isFull = (this.#file?.sizeBytes ?? 0) >= this.#options.fileBytesMax
     return isFull && this.#full === undefined ? undefined : this.#file
@@ -235,10 +230,7 @@ export class Journal {
     return this.#file
   }
 
-  /**
-   * Releases a full journal file once its data is durable in the logs. If one of the logs cannot be synced, the journal
-   * file is kept.
-   */
+  /** Releases a full journal file once its data is durable in the logs. If a log cannot be synced, the file is kept. */
   async #settle(file: JournalFile, { keepsSpare }: { readonly keepsSpare: boolean }): Promise<void> {
     const { fileSystem, directory, logger, repeat, settle } = this.#options
     try {

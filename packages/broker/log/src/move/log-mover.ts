@@ -23,10 +23,7 @@ export interface LogMoverOptions {
   readonly logger: Logger
   /** Log directories in which operations fail instead of waiting for disk space. */
   readonly impatient: Set<string>
-  /**
-   * Called when a log dir fails while a log is being moved to it. The failed dir may already contain a copy of that
-   * log.
-   */
+  /** Called when a log dir fails while a log is being moved to it. The dir may already contain a copy of the log. */
   readonly onDoubt: (dir: LogDir) => Promise<void>
 }
 

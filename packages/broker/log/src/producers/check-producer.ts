@@ -93,9 +93,7 @@ function zombieMarker(entry: ProducerEntry, marker: EndMarker): AppendRefusal | 
   }
 }
 
-/**
- * If the producer uses a new epoch for each transaction, its first batch in a partition must have sequence number 0.
- */
+/** If the producer uses a new epoch per transaction, its first batch in a partition must have sequence number 0. */
 function checkFirst(
   { producerId, producerEpoch, baseSequence }: ProducedBatch,
   transactionVersion: number,

@@ -55,10 +55,7 @@ export function readEndMarker(source: Buffer, header: BatchHeader): EndMarker | 
   }
 }
 
-/**
- * Returns the first record of a control batch. Returns undefined if the record cannot be read, in which case its type
- * is unknown.
- */
+/** Returns the first record of a control batch, or undefined if it is unreadable and its type is therefore unknown. */
 function controlRecord(source: Buffer, header: BatchHeader): KafkaRecord | undefined {
   if (header.count === 0) return undefined
   const bytes = source.subarray(header.position, header.position + batchBytesOf(source, header.position))

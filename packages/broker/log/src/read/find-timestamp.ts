@@ -23,10 +23,7 @@ import { positionOf } from './locate-batch.ts'
 /** Batches above this size are not decompressed, to limit memory use. The lookup returns their base offset instead. */
 const UNPACKED_BYTES_MAX = 64 * 1024 * 1024
 
-/**
- * The maximum number of segments that may load their max timestamps concurrently after startup. A log may have
- * thousands of segments.
- */
+/** How many segments may load their max timestamps concurrently after startup. A log may have thousands of segments. */
 const SEGMENT_CONCURRENCY = 16
 
 /**

@@ -167,10 +167,7 @@ export class TailCache {
   }
 }
 
-/**
- * When a batch is this large, its source buffer is never reused, so the cache can keep the buffer instead of copying
- * it.
- */
+/** The source buffer of a batch this large is never reused, so the cache can keep the buffer instead of copying it. */
 function isWorthAdopting(batch: CachedBatch): boolean {
   return batch.sizeBytes > POOLED_BYTES_MAX && batch.sizeBytes * 2 >= batch.source.buffer.byteLength
 }

@@ -181,9 +181,7 @@ function faultInOffsets(cursor: ScrubCursor, piece: Buffer, at: number): string 
   return undefined
 }
 
-/**
- * Starts checking a batch that is larger than one chunk. Checking the whole batch in one step would block other work.
- */
+/** Starts checking a batch that is larger than one chunk. Checking it all in one step would block other work. */
 function begin(cursor: ScrubCursor, piece: Buffer): string | undefined {
   cursor.partial = {
     sizeBytes: batchBytesOf(piece),

@@ -64,10 +64,7 @@ export class BrokerLoad {
     return this.share[resource] === 0 ? 1 : this.carried[resource] / this.share[resource]
   }
 
-  /**
-   * Returns how much closer the broker gets to its fair share if it gains a replica (`change` = 1) or loses one
-   * (`change` = -1).
-   */
+  /** Returns how much closer the broker gets to its fair share if it gains (+1) or loses (-1) a replica. */
   gain(size: Size, change: 1 | -1): number {
     const { carried, share } = this
     return (

@@ -3,10 +3,7 @@ import type { BalanceCluster, BalancePartition, LeaderChange } from './cluster.t
 import { ClusterLoad } from './cluster-load.ts'
 import { forEachInSlices, type InSlices } from './in-slices.ts'
 
-/**
- * The leader load that each broker will have after all planned changes, assuming that every partition is led by its
- * preferred replica.
- */
+/** Each broker's leader load after all planned changes, if every partition is led by its preferred replica. */
 export class LeaderPlan {
   readonly load: ClusterLoad
   readonly changes: LeaderChange[] = []

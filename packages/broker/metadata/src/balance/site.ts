@@ -16,10 +16,7 @@ export interface Site {
   readonly host: Host
 }
 
-/**
- * Sharing a rack carries more weight than sharing any number of hosts, because a rack is a zone that contains many
- * hosts.
- */
+/** Sharing a rack outweighs sharing any number of hosts, because a rack is a zone that contains many hosts. */
 const RACK_WEIGHT = 2 ** 20
 
 /** Measures how likely two sites are to fail together. 0 means that they fail independently. */

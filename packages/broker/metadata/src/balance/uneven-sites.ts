@@ -5,10 +5,7 @@ import { forEachInSlices, type InSlices } from './in-slices.ts'
 /** Smaller deviations are not reported. The same tolerance applies to individual brokers. */
 const TOLERANCE_MAX = 0.1
 
-/**
- * A set of brokers whose load cannot be brought to a fair share, because partitions must be spread across racks and
- * hosts.
- */
+/** Brokers whose load cannot be brought to a fair share, because partitions must be spread across racks and hosts. */
 export interface UnevenSite {
   /** Undefined if the brokers have no rack, or if the site is a single host within a rack. */
   readonly rack: string | undefined

@@ -3,10 +3,7 @@ import type { ClusterLoad } from './cluster-load.ts'
 
 /** No rebalancing is done as long as every broker is within this fraction of its fair share. */
 const TOLERANCE_MAX = 0.1
-/**
- * The minimum benefit that justifies a move. This threshold keeps the planner from reacting to every fluctuation in the
- * rates.
- */
+/** The minimum benefit that justifies a move. It keeps the planner from reacting to every fluctuation in the rates. */
 export const VALUE_MIN = 0.1
 
 export function isUneven({ brokers }: ClusterLoad): boolean {

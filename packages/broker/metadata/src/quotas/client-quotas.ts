@@ -4,10 +4,7 @@ import { type ConfigRecord, configRecord } from '../records.ts'
 /** The entity types to which a quota can apply (KIP-546, KIP-612). */
 export type QuotaEntityType = 'user' | 'client-id' | 'ip'
 
-/**
- * The entity to which a quota applies. It has one name for each entity type. A null name refers to the default entity
- * of that type.
- */
+/** Maps each entity type to a name. A null name refers to the default entity of that type. */
 export type QuotaEntity = ReadonlyMap<string, string | null>
 
 export type QuotaKey =

@@ -1,9 +1,6 @@
 import type { BrokerId } from '@gregor/base'
 
-/**
- * A follower counts as lost when its last confirmation is this old, provided that `RECONNECT_MS` has also passed since
- * its stream ended.
- */
+/** A follower is lost once its last confirmation is this old and its stream ended at least `RECONNECT_MS` ago. */
 const LOST_MS = 2000
 /** The time that a follower is given to open a new stream. This covers the case where the leader itself was paused. */
 const RECONNECT_MS = 500
@@ -72,10 +69,7 @@ export class FollowerContacts {
     return nowMs - Math.max(confirmedMs, expectedMs) >= LOST_MS * factor && nowMs - endedMs >= RECONNECT_MS * factor
   }
 
-  /**
-   * Whether messages to or from the follower were lost. A connection reset does not count, because it suggests that the
-   * follower has crashed.
-   */
+  /** Whether messages to or from the follower were lost. A connection reset suggests a crash, so it does not count. */
   isCut(follower: BrokerId): boolean {
     return this.#losses.get(follower)?.isCut === true
   }

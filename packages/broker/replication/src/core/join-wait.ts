@@ -1,16 +1,10 @@
 /** A follower counts as nearly in sync if it lags by no more than this many milliseconds. */
 const CLOSE_MS = 1000
-/**
- * How long a nearly in-sync follower has to catch up on its own. After that, the leader delays writes so that the
- * follower can catch up.
- */
+/** How long a nearly in-sync follower has to catch up on its own before the leader delays writes to help it. */
 const UNAIDED_MS = 3000
 /** Extra time to account for the delay before records are pushed. */
 const SLACK_MS = 20
-/**
- * If a follower fails to catch up in time, the leader waits this long before it again delays writes to let that
- * follower catch up.
- */
+/** If a follower fails to catch up in time, the leader waits this long before it delays writes for it again. */
 const RETRY_MS = 5000
 
 export interface FollowerLag {

@@ -11,10 +11,7 @@ export interface Leadership {
   readonly partitionEpoch: PartitionEpoch
   readonly replicas: readonly BrokerId[]
   readonly isr: readonly BrokerId[]
-  /**
-   * The replication factor, which caps `min.insync.replicas`. During a reassignment, the `replicas` list can have more
-   * entries than this.
-   */
+  /** The replication factor, which caps `min.insync.replicas`. During a reassignment, `replicas` can be longer. */
   readonly requiredReplicas?: number
 }
 
@@ -25,10 +22,7 @@ export interface LogPosition {
 
 /** The offset range that a replica must have before it joins the ISR. */
 export interface CommittedRange {
-  /**
-   * The replica must have deleted all records below this offset. Otherwise, the deleted records would reappear if the
-   * replica became the leader.
-   */
+  /** The replica must have deleted all records below this offset, or they would reappear if it became the leader. */
   readonly logStartOffset: Offset
   readonly highWatermark: Offset
 }
@@ -118,9 +112,7 @@ export class LeaderState {
     return end < 0 ? undefined : end
   }
 
-  /**
-   * Returns the lowest log start offset of any active replica. Inactive replicas adopt this offset before they rejoin.
-   */
+  /** Returns the lowest log start offset of any active replica. Inactive replicas adopt it before they rejoin. */
   lowWatermark(ownStartOffset: Offset, brokers: BrokerDirectory): Offset {
     let low = ownStartOffset
     for (const [broker, { logStartOffset }] of this.#followers) {
@@ -212,9 +204,7 @@ export class LeaderState {
     return needed > 1 && lost.length >= needed && lost.length === this.isr.current.length - 1
   }
 
-  /**
-   * Makes the high watermark wait for a follower that is nearly in sync. Returns true if this call started the wait.
-   */
+  /** Makes the high watermark wait for a nearly in-sync follower. Returns true if this call started the wait. */
   awaitJoin(broker: BrokerId, lag: Omit<FollowerLag, 'lagMs'>, brokers: BrokerDirectory): boolean {
     const follower = this.#followers.get(broker)
     if (follower === undefined || this.isr.includes(broker) || !follower.attached || follower.lacksRoom) return false
@@ -292,10 +282,7 @@ export class LeaderState {
     )
   }
 
-  /**
-   * Uses the broker epoch that each broker reported to this leader. If a broker has not reported one, uses the epoch in
-   * the metadata. (KIP-903, B21)
-   */
+  /** Uses the broker epoch that each broker reported to this leader, or else the one in the metadata (KIP-903, B21). */
   #membersOf(wanted: readonly BrokerId[], brokers: BrokerDirectory, self: IsrMember): readonly IsrMember[] {
     return wanted.map((brokerId) => {
       if (brokerId === this.#self) return self

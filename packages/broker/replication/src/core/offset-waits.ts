@@ -15,10 +15,7 @@ interface Item {
   readonly wait: OffsetWait
 }
 
-/**
- * Waiters that finished early are purged once their number reaches this threshold, provided that they also make up more
- * than half of the queue.
- */
+/** Waiters that finished early are purged once there are this many and they make up more than half of the queue. */
 const SWEEP_MIN = 64
 
 /** The waiters of one partition. They are ordered by offset, so `advance` visits only the waiters that it completes. */

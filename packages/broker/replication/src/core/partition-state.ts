@@ -13,10 +13,7 @@ export interface FollowerState {
   readonly leaderEpoch: LeaderEpoch
 }
 
-/**
- * This broker cannot use its replica, either because the disk failed or because the replica is not allowed to be the
- * leader in this epoch.
- */
+/** This broker cannot use its replica, because the disk failed or the replica is not allowed to lead in this epoch. */
 interface OfflineState {
   readonly kind: 'offline'
   readonly leaderEpoch: LeaderEpoch

@@ -20,10 +20,7 @@ export class RoundTrip {
     this.#shortestMs = Math.min(this.#shortestMs, this.#currentMs)
   }
 
-  /**
-   * The shortest round-trip time measured so far, or 0 if none has been measured. The value increases only if the
-   * network has clearly slowed down.
-   */
+  /** The shortest round-trip time so far, or 0 if none is known. It rises only if the network has clearly slowed. */
   get ms(): number {
     if (this.#shortestMs === Infinity) return 0
     const recentMs = Math.min(this.#currentMs, this.#previousMs)

@@ -14,10 +14,7 @@ export class Intake {
     this.#context = context
   }
 
-  /**
-   * Returns true if the acknowledgement has to wait. In that case, `resume` is called when the acknowledgement can be
-   * retried.
-   */
+  /** Returns true if the acknowledgement has to wait. In that case, `resume` is called when it can be retried. */
   holds(following: Following, resume: () => void): boolean {
     const bytes = following.takenBytes
     if (bytes === 0) return false

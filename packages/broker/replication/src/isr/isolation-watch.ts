@@ -20,10 +20,7 @@ export class IsolationWatch {
     this.#partitions = partitions
   }
 
-  /**
-   * Set if this broker cannot reach the controller and is also either an isolated leader or a follower of an isolated
-   * leader.
-   */
+  /** Set if this broker cannot reach the controller and is either an isolated leader or a follower of one. */
   get current(): Isolation | undefined {
     if (!hasLostController(this.#context)) return undefined
     const isReported = this.#context.clock.monotonicMs() - this.#reportedMs <= REPORT_AGE_MS_MAX

@@ -4,9 +4,7 @@ import type { ReplicationContext } from '../context.ts'
 export interface CheckedIsr {
   readonly hasLaggingFollowers: boolean
   maybeShrinkIsr(): void
-  /**
-   * Performs all ISR work that is due: removing followers, adding followers, and ending any waits that have expired.
-   */
+  /** Performs all ISR work that is due: removing and adding followers, and ending any waits that have expired. */
   reviewIsr(): void
 }
 

@@ -4,10 +4,7 @@ import { graceFactor } from '../core/follower-contacts.ts'
 import type { LeaderState } from '../core/leader-state.ts'
 import type { Isolation } from '../types.ts'
 
-/**
- * The controller is considered unreachable if nothing has been heard from it for this long. The timeout is longer than
- * a controller election takes.
- */
+/** The controller counts as unreachable after this much silence. This is longer than a controller election takes. */
 const CONTROLLER_LOST_MS = 1500
 
 interface MaybeLed {

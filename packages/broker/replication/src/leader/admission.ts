@@ -14,10 +14,7 @@ export type Admission =
   | { readonly kind: 'diverged'; readonly divergence: DivergenceInput }
   | { readonly kind: 'reset' }
 
-/**
- * Decides whether a follower in the same leader epoch may replicate, and if so, from which offset (KIP-101, KIP-279,
- * KIP-320).
- */
+/** Decides whether a follower in the same leader epoch may replicate, and from where (KIP-101, KIP-279, KIP-320). */
 export function admit(partition: Partition | undefined, request: FollowPartition, follower: BrokerId): Admission {
   if (partition === undefined) return { kind: 'parked' }
   const { role } = partition.state

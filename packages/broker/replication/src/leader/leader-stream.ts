@@ -104,10 +104,7 @@ export class LeaderStream {
     return this.#pusher.load
   }
 
-  /**
-   * Called when this broker's role for the partition changes. Responds to the follow request that was waiting for the
-   * change, if any.
-   */
+  /** Responds to the follow request, if any, that was waiting for this broker's role for the partition to change. */
   roleChanged(partition: Partition): void {
     const parked = this.#parked.get(keyOf(partition.topicId, partition.index))
     if (parked !== undefined) this.#follow(parked)

@@ -61,10 +61,7 @@ export class LeaderStreams {
     for (const stream of this.#streams) stream.close()
   }
 
-  /**
-   * The more followers there are, the smaller each stream's window is. This limits the memory that stalled followers
-   * can tie up.
-   */
+  /** Each stream's window shrinks as followers are added, to limit the memory that stalled followers can tie up. */
   #windowBytes(): number {
     const { config, limits } = this.#ports.context
     const shareBytes = limits.streamsWindowBytes / Math.max(1, this.#streams.size)

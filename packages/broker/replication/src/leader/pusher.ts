@@ -97,10 +97,7 @@ export class Pusher implements SessionOwner {
     })
   }
 
-  /**
-   * Holds back new records while the follower is busy, since they would have to wait for the follower's next flush
-   * anyway.
-   */
+  /** Holds back new records while the follower is busy, since they would have to wait for its next flush anyway. */
   wake(session: PushSession): void {
     this.#dirty.add(session)
     if (this.#inFlight.size === 0) this.#pump.scheduleNow()
@@ -182,10 +179,7 @@ export class Pusher implements SessionOwner {
     if (this.#inParts.size > 0 && this.#stream.writable) this.#pump.ask()
   }
 
-  /**
-   * Schedules a check for overdue pushes. Called when the window is full, or when catch-up traffic has used up its half
-   * of the window.
-   */
+  /** Schedules a check for overdue pushes. Called when the window is full or catch-up traffic has used up its half. */
   #awaitOverdue(): void {
     if (this.#awaitsOverdue) return
     this.#awaitsOverdue = true
@@ -242,10 +236,7 @@ export class Pusher implements SessionOwner {
     return true
   }
 
-  /**
-   * Whether the in-flight pushes are so large that the next push should be sent without waiting for them to be
-   * acknowledged.
-   */
+  /** Whether the in-flight pushes are so large that the next push should be sent before they are acknowledged. */
   #mayOverlap(session: PushSession): boolean {
     const { largePushBytes, largePushesAheadMax } = this.#context.limits
     const { pushes, bytes } = session.window
@@ -253,10 +244,7 @@ export class Pusher implements SessionOwner {
     return areLarge && pushes < largePushesAheadMax && !this.#isPacedByFollower(session)
   }
 
-  /**
-   * A push may end early to avoid a copy. This is not allowed if the follower's throughput is limited by the number of
-   * pushes.
-   */
+  /** A push may end early to avoid a copy, unless the follower's throughput is limited by the number of pushes. */
   #enoughBytes(session: PushSession): number {
     const { largePushBytes, pushSpacingMs } = this.#context.limits
     const isDistant = this.#stream.roundTripMs() >= pushSpacingMs

@@ -83,10 +83,7 @@ export class DamagedReplicas {
     this.#ports.alterPartition.submit(damaged.withdrawal)
   }
 
-  /**
-   * Renames the replica's log directory, but does not create a new log. If this fails, the replica remains marked as
-   * damaged.
-   */
+  /** Renames the log directory, but does not create a new log. If this fails, the replica stays marked as damaged. */
   async setAside(partition: Partition): Promise<void> {
     const { context, logs } = this.#ports
     const { leader, leaderEpoch } = partition.metadata

@@ -46,10 +46,7 @@ export class EmptyLeaders {
     else if (isr.length > 1 || leaderEpoch === firstEpoch) this.#complete.add(partition)
   }
 
-  /**
-   * Decides whether an elected replica can become the leader now. If it cannot, the replica must either wait for
-   * `onResponse` or prepare its log.
-   */
+  /** Decides whether an elected replica can lead now, must wait for `onResponse`, or must prepare its log. */
   nextStep(partition: Partition, log: PartitionLog): 'lead' | 'wait' | (() => Promise<void>) {
     const lookup = this.#lookups.get(partition)
     if (lookup === undefined) {

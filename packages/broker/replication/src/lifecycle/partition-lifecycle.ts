@@ -39,10 +39,7 @@ export class PartitionLifecycle implements PartitionHost {
   readonly #emptyLeaders: EmptyLeaders
   /** Partitions that have given up their old role (leader or follower) and are waiting for the new one. */
   readonly #next: TimeSlicedQueue<Partition>
-  /**
-   * The deletions in progress, by partition name. A new partition with the same name must wait until the old directory
-   * has been deleted.
-   */
+  /** The deletions in progress, by partition name. A new partition with the same name must wait for the deletion. */
   readonly #deleting = new Map<string, Promise<void>>()
   readonly #openings = new Set<Partition>()
   #closed = false
@@ -236,9 +233,7 @@ export class PartitionLifecycle implements PartitionHost {
     })
   }
 
-  /**
-   * The metadata update that removes the replica from the ISR may have arrived before the controller's response did.
-   */
+  /** The metadata update that removes the replica from the ISR may have arrived before the controller's response. */
   #onWithdrawn(partition: Partition): void {
     if (!this.#damaged.mayStartEmpty(partition) || partition.busy !== undefined) return
     partition.leaveRole()

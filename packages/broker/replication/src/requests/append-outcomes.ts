@@ -36,18 +36,13 @@ export function refusedAppend(
   }
 }
 
-/**
- * The outcome of an append on a leader that has probably been replaced. Any new record would be lost, even with acks=1.
- */
+/** The outcome of an append on a leader that was probably replaced. Any new record would be lost, even with acks=1. */
 export function cutOffOutcome({ name }: Partition): AppendOutcome {
   const message = `This broker is cut off from the controller and from replicas of ${name}: refresh metadata from another broker`
   return refusedAppend(ErrorCode.NOT_LEADER_OR_FOLLOWER, message)
 }
 
-/**
- * Returns the outcome for a request whose records were appended but did not get the acknowledgements required by `acks`
- * before the timeout.
- */
+/** The outcome of a request whose records were appended but not acknowledged as `acks` requires before the timeout. */
 export function unconfirmedOutcome(acks: AppendRequest['acks'], partition: Partition, end: Offset): AppendOutcome {
   if (acks === -1 && partition.isolation === 'cut-off') return cutOffOutcome(partition)
   const lacking = acks === -1 ? partition.explainMinIsr() : undefined

@@ -283,9 +283,7 @@ export class AppendWait implements OffsetWait {
     this.#queue.noteOver()
   }
 
-  /**
-   * Stops waiting. If the wait continued, a producer with pending requests would stall and never look for a new leader.
-   */
+  /** Stops waiting. Otherwise, a producer with pending requests would stall and never look for a new leader. */
   stalled(): void {
     if (this.#isFromClient) this.expire()
   }

@@ -125,10 +125,7 @@ class DelayedFetch implements FetchWatcher, Expiring {
       : this.#available < Math.max(1, minBytes)
   }
 
-  /**
-   * Treats records as unavailable while they are being loaded from tiered storage, so that other partitions are not
-   * delayed.
-   */
+  /** Treats records as unavailable while they load from tiered storage, so that other partitions are not delayed. */
   #waitsForTier({ fetchOffset }: FetchEntry, { log }: Readable): boolean {
     const cold = this.#fetcher.context.coldRecordsOf?.(log)
     const coming = cold?.prepare(fetchOffset)

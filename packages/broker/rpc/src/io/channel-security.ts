@@ -19,10 +19,7 @@ const plaintext: ChannelSecurity = {
   failed: () => {}
 }
 
-/**
- * When the other node rejects this node, OpenSSL reports only a TLS alert. The reason for the rejection is in the other
- * node's log.
- */
+/** When the other node rejects this node, OpenSSL reports only a TLS alert. The reason is in the other node's log. */
 const refusedByNode = /alert/
 
 /** The minimum interval between log lines about the same peer. Reconnects are attempted several times a second. */

@@ -15,10 +15,7 @@ export interface PeerAcceptorOptions {
   readonly onRefused: (client: RefusedClient) => void
 }
 
-/**
- * Performs the TLS handshake. After the handshake, this class reads from a client only if that client is a node in this
- * cluster.
- */
+/** Performs the TLS handshake, and then reads from a client only if that client is a node in this cluster. */
 export class PeerAcceptor {
   readonly #options: PeerAcceptorOptions
   readonly #tls: TlsAcceptor

@@ -83,9 +83,7 @@ export class MessageSplitter {
     this.#messageBytesMax = messageBytesMax
   }
 
-  /**
-   * Emits each message whose last byte is in `chunk`. Returns an error description if the stream has become unreadable.
-   */
+  /** Emits each message that ends in `chunk`. Returns an error description if the stream has become unreadable. */
   push(chunk: Buffer, onMessage: (message: Buffer) => void): string | undefined {
     let at = 0
     while (chunk.length - at >= this.#missingBytes) {

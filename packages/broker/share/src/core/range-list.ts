@@ -23,10 +23,7 @@ export class RangeList {
     return chunk?.[indexFor(chunk, offset)]
   }
 
-  /**
-   * Iterates over the ranges that overlap the interval from `firstOffset` to `lastOffset`. The list may be modified
-   * during iteration.
-   */
+  /** Yields the ranges that overlap the given interval. The list may be modified during iteration. */
   *between(firstOffset: number, lastOffset: number): Generator<RecordRange> {
     let range = this.from(firstOffset)
     while (range !== undefined && range.firstOffset <= lastOffset) {

@@ -90,9 +90,7 @@ export function deliverAtOf({ headers }: Pick<KafkaRecord, 'headers'>): number |
 const timeOf = (header: Buffer | null | undefined): number | undefined =>
   header === undefined ? undefined : readTimeHeader(header)
 
-/**
- * A 53-bit hash built from two multiplicative hashes. If two keys collide, their records merely wait for each other.
- */
+/** A 53-bit hash built from two multiplicative hashes. Records whose keys collide merely wait for each other. */
 function hashOf(bytes: Buffer, start: number, length: number): number {
   let low = 0x81_1c_9d_c5
   let high = length

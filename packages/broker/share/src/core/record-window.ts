@@ -78,9 +78,7 @@ export class RecordWindow {
     return part
   }
 
-  /**
-   * Drops all records below `offset`, except those that must be dead-lettered. Returns the number of dropped records.
-   */
+  /** Drops all records below `offset`, except those that must be dead-lettered. Returns how many were dropped. */
   dropBelow(offset: number, isDead: (range: RecordRange) => boolean): number {
     const before = this.openRecords
     const waitedForTime = this.counts.scheduled + this.counts.backoff

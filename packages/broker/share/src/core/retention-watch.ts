@@ -1,9 +1,6 @@
 import type { RecordRange } from './record-range.ts'
 
-/**
- * A record is abandoned this long before the earliest time at which it could be deleted. The margin is capped at half
- * the retention time.
- */
+/** A record is abandoned this long before it could first be deleted. The margin is at most half the retention time. */
 const MARGIN_MS = 3_600_000
 
 /**
@@ -21,10 +18,7 @@ export class RetentionWatch {
     this.#retentionMs = retentionMs
   }
 
-  /**
-   * Returns whether a record must be abandoned now. If the record will have to be abandoned later, this method
-   * schedules a check for that time.
-   */
+  /** Returns whether a record must be abandoned now. If it must be abandoned later, schedules a check for that time. */
   isLost({ writtenWallMs }: RecordRange, dueWallMs: number, nowWallMs: number): boolean {
     const deletedWallMs = writtenWallMs! + this.#retentionMs
     if (dueWallMs <= deletedWallMs) return false

@@ -181,10 +181,7 @@ export class ShareState {
     return isUnread && now.monotonicMs < endMs && ordersByKey(this.rules)
   }
 
-  /**
-   * Locks a newly read record if a member may still hold a lock that a previous leader granted. Returns true if the
-   * record was locked.
-   */
+  /** Locks a newly read record and returns true if a member may still hold a lock that a previous leader granted. */
   inheritLock(range: RecordRange, now: Now): boolean {
     const { endMs } = this.#inherited
     const isNext = range.key !== undefined && this.window.keys.oldest(range.key) === range

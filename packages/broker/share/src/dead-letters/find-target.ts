@@ -20,9 +20,7 @@ export const obstacleOf = (what: string, { errorCode, errorMessage }: Refusal): 
   isTransient: errorInfo(errorCode).retriable
 })
 
-/**
- * Returns the dead-letter topic if share groups may write to it. Creates the topic if the broker's settings allow that.
- */
+/** Returns the dead-letter topic if share groups may write to it. Creates it if the broker's settings allow that. */
 export async function findTarget(
   { metadata, settings, deadLetterTopics }: Pick<SharePorts, 'metadata' | 'settings' | 'deadLetterTopics'>,
   name: string

@@ -27,10 +27,7 @@ export function transactionsAtEnd(
   }
 }
 
-/**
- * Returns notes for the restore report. The notes are based on what the bucket contains for each of the topic's
- * partitions.
- */
+/** Returns notes for the restore report, based on what the bucket contains for each of the topic's partitions. */
 export function transactionRemarks(
   surveys: readonly { readonly endOffset: number; readonly transactions: TransactionsAtEnd }[]
 ): string[] {

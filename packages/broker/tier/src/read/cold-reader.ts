@@ -20,17 +20,11 @@ export interface ColdReaderOptions {
   readonly onProblem: (error: Error | undefined) => void
 }
 
-/**
- * The number of bytes that must be cached before a fetch can proceed. A fetch that asks for more than this gets only
- * the bytes that are already cached.
- */
+/** A fetch can proceed once this many bytes are cached. If it asks for more, it gets only what is already cached. */
 const READY_BYTES = 1024 * 1024
 /** The prefetch limits for a sequential reader: the number of bytes and the number of objects. */
 const AHEAD = { bytes: 4 * CHUNK_BYTES, objects: 5 }
-/**
- * How long to pause all fetches from the bucket after a failure. The pause applies no matter how many consumers are
- * waiting.
- */
+/** How long to pause all fetches from the bucket after a failure, no matter how many consumers are waiting. */
 const FAILURE_PAUSE_MS = 1000
 /** The minimum interval between bucket listings triggered by missing records. */
 const RELIST_MS = 10_000
@@ -163,10 +157,7 @@ export class ColdReader implements ColdRecords {
     this.#pause = undefined
   }
 
-  /**
-   * If the data is damaged, fetches it again. The object may have been repaired in the meantime, or the damage may be
-   * limited to the cached copy.
-   */
+  /** Fetches damaged data again, because the object may have been repaired or only the cached copy may be damaged. */
   async #readIntact(from: number, options: Parameters<ColdRecords['read']>[1]): Promise<LogRead> {
     const { catalog, services } = this.#options
     try {

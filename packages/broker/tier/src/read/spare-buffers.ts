@@ -3,10 +3,7 @@ import type { Scheduler, Timer } from '@gregor/base'
 /** Buffers that are unused for this long are released to the garbage collector. */
 const IDLE_MS = 2000
 
-/**
- * A pool of large, equally sized buffers. Without the pool, every 64 MB of allocations would trigger a full garbage
- * collection.
- */
+/** A pool of large, equally sized buffers. Without it, every 64 MB allocated would cause a full garbage collection. */
 export class SpareBuffers {
   readonly #scheduler: Scheduler
   readonly #bytes: number

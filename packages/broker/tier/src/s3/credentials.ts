@@ -10,9 +10,7 @@ export interface Credentials {
 const RENEW_BEFORE_MS = 5 * 60_000
 const RENEW_PAUSE_MS = 10_000
 
-/**
- * Renews credentials early. If a renewal is slow or fails, requests are not affected until the old credentials expire.
- */
+/** Renews credentials early, so a slow or failed renewal does not affect requests until the old credentials expire. */
 export class RenewedCredentials {
   readonly #fetch: () => Promise<Credentials>
   readonly #wallMs: () => number

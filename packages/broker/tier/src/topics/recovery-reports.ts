@@ -2,9 +2,7 @@ import type { Gap } from '../core/recovery.ts'
 
 export interface RecoveryOptions {
   readonly dryRun: boolean
-  /**
-   * If true, a partition that has gaps is restored starting from the end of its last gap. Earlier objects are deleted.
-   */
+  /** If true, a partition with gaps is restored starting from the end of its last gap. Earlier objects are deleted. */
   readonly acceptLoss: boolean
 }
 

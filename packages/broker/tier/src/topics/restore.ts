@@ -13,10 +13,7 @@ class RestoreRefusedError extends Error {
   override readonly name = 'RestoreRefusedError'
 }
 
-/**
- * If the last heartbeat is older than this, the cluster is assumed to be gone. The value is large enough to allow for
- * clock skew.
- */
+/** If the last heartbeat is older than this, the cluster is assumed to be gone. The value allows for clock skew. */
 const LONG_SILENT_MS = 5 * 60_000
 /** The time allowed for a cluster to elect a new controller. The cluster may miss a heartbeat during an election. */
 const FAILOVER_MS = 10_000
@@ -27,10 +24,7 @@ interface Noted {
   readonly note: TopicNote
 }
 
-/**
- * Recreates the topics that are stored in the bucket, and takes over the prefix. If a restore is interrupted, it can be
- * run again.
- */
+/** Recreates the topics stored in the bucket and takes over the prefix. An interrupted restore can be run again. */
 export async function restore(ports: TopicPorts, request: RestoreRequest): Promise<RestoreReport> {
   const place = checkLocation(ports, request.from)
   const found = await ports.prefix.look()

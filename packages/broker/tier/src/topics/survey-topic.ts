@@ -12,10 +12,7 @@ import { Footers } from '../read/footers.ts'
 const PARTITION_CONCURRENCY = 8
 
 export interface PartitionSurvey extends PartitionOrigin {
-  /**
-   * The chain covers the offsets from `startOffset` to `endOffset`. A log cannot have gaps, so the chain starts after
-   * the last gap.
-   */
+  /** Covers `startOffset` to `endOffset`. A log cannot have gaps, so the chain starts after the last gap. */
   readonly chain: readonly Link[]
   readonly gaps: readonly Gap[]
   /** The highest leader epoch in any of the partition's objects. */

@@ -99,10 +99,7 @@ async function bytesLeft(cluster: Cluster, left: readonly LeftPartition[], sourc
   }, 0)
 }
 
-/**
- * Returns the replicas that the controller cannot place. The list is empty if the controller's admin server is
- * unreachable.
- */
+/** Returns the replicas that the controller cannot place, or an empty list if its admin server is unreachable. */
 export async function reasonsOfController(session: Session, id: number): Promise<readonly StuckReplica[]> {
   const stuck = (await unlessFailed(balanceReport(session)))?.stuck ?? []
   return stuck

@@ -100,10 +100,7 @@ export async function giveUpRecords(cluster: Cluster, id: number, lost: readonly
   }
 }
 
-/**
- * Replaces stopped brokers with running ones where possible. The choice of replacement varies, so that the leaders are
- * spread across brokers.
- */
+/** Replaces stopped brokers with running ones where possible, varying the choice to spread leaders across brokers. */
 function newReplicas(replicas: readonly number[], running: readonly number[], partition: number): number[] {
   if (running.length === 0) throw new KafkaError('there is no other running broker that could lead the partitions')
   const start = partition % running.length

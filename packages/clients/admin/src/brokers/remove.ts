@@ -102,9 +102,7 @@ function lossMessage({ nodeId }: Session, id: number, lost: readonly LostRecords
 /** How long to wait for an observer with the controller role to replace the removed voter. */
 const REPLACEMENT_MS = 5_000
 
-/**
- * Waits briefly for a replacement voter. `remaining` is the number of voters that will be left if no replacement joins.
- */
+/** Waits briefly for a replacement voter. `remaining` is the number of voters that will be left if none joins. */
 async function votersAfterReplacement(session: Session, removed: number, remaining: number): Promise<number[]> {
   const { cluster, clock, pause, stopping } = session
   const deadlineMs = clock.monotonicMs() + REPLACEMENT_MS

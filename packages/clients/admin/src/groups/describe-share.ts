@@ -16,10 +16,7 @@ export const sharePartitionFields = {
 
 export type SharePartitionLag = s.ObjectOf<typeof sharePartitionFields>
 
-/**
- * Takes the given offsets and adds two values for each partition: the end offset and the age of the oldest unfinished
- * record.
- */
+/** Adds each partition's end offset and the age of its oldest unfinished record to the given offsets. */
 export async function describeShareOffsets(
   session: Session,
   offsets: readonly ShareOffset[]

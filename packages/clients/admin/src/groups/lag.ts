@@ -80,10 +80,7 @@ function lagAt({ topic, partition, offset }: CommittedOffset, ends: LogEnds): Pa
   return { topic, partition, committedOffset: offset, endOffset, stableOffset, lag, lagSeconds: lag === 0 ? 0 : null }
 }
 
-/**
- * For a share group, the lag is computed by the coordinator (KIP-1226). This function omits partitions that have no
- * start offset.
- */
+/** The coordinator computes a share group's lag (KIP-1226). This function omits partitions with no start offset. */
 export const shareLags = (offsets: readonly ShareOffset[]): PartitionLag[] =>
   offsets.flatMap(({ topic, partition, startOffset: committedOffset, lag }) => {
     if (committedOffset === null) return []

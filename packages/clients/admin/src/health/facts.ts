@@ -9,10 +9,7 @@ import type { TierTrouble } from '../tier/troubles.ts'
 import type { QueueFacts } from '../why/queue-facts.ts'
 import type { RecentHistory } from './history.ts'
 
-/**
- * `isUnknown` means that the failure reveals nothing about the cluster. This is the case if a permission is missing,
- * for example.
- */
+/** `isUnknown` means that the failure reveals nothing about the cluster, for example if a permission is missing. */
 export type Fact<Value> =
   | { readonly value: Value; readonly failure?: undefined; readonly isUnknown?: undefined }
   | { readonly value?: undefined; readonly failure: string; readonly isUnknown?: boolean }
@@ -30,10 +27,7 @@ export interface Facts extends InternalFacts {
   readonly tier: TierFacts | undefined
 }
 
-/**
- * Data that the Kafka protocol does not expose. Other Gregor versions read this data over HTTP, so the only change that
- * is allowed is adding fields.
- */
+/** Data that the Kafka protocol does not expose. Other Gregor versions read it over HTTP, so only ever add fields. */
 export interface InternalFacts {
   readonly vitals: Fact<readonly BrokerVitals[]>
   readonly groups: Fact<Listing<GroupFacts>>
@@ -50,10 +44,7 @@ export interface Listing<Item> {
 export interface BrokerFacts extends KnownBroker {
   readonly fencedMs?: number | undefined
   readonly probe: Fact<BrokerProbe>
-  /**
-   * The status that the broker reports on its own admin port. If a field is missing from the status, the checks fall
-   * back to `vitals`.
-   */
+  /** The status that the broker reports on its own admin port. For missing fields, the checks fall back to `vitals`. */
   readonly status?: Partial<BrokerStatus>
 }
 
@@ -93,10 +84,7 @@ export interface PartitionFacts extends TopicPartition {
   /** The number of replicas that should be in sync. Replicas that are being added by a reassignment do not count. */
   readonly required: number
   readonly minIsr: number
-  /**
-   * Two timestamps: when the partition stopped being fully replicated, and when it most recently lost either a replica
-   * or its leader.
-   */
+  /** When the partition stopped being fully replicated, and when it last lost either a replica or its leader. */
   readonly onset?: { readonly lackingMs?: number; readonly worseMs?: number } | undefined
 }
 

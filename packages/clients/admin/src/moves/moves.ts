@@ -18,10 +18,7 @@ export const movingFields = { ...moveFields, leader: s.integer('-1 if there is n
 
 export type MovingPartition = s.ObjectOf<typeof movingFields>
 
-/**
- * The keys come from `partitionText`. The map is empty if the user is not authorized to list reassignments, or if the
- * broker cannot list them.
- */
+/** Keyed by `partitionText`. Empty if the user is not authorized to list reassignments or the broker cannot do so. */
 export async function movesOf(cluster: Cluster): Promise<ReadonlyMap<string, Move>> {
   const connection = await cluster.any()
   if (!connection.served.has(ApiKey.ListPartitionReassignments)) return new Map()

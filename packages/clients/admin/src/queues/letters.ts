@@ -33,9 +33,7 @@ const reasons = new Map<string | undefined, string>([
 export const headerText = ({ headers }: Job, name: string): string | undefined =>
   headers.findLast(({ key }) => key === name)?.value?.toString()
 
-/**
- * Returns undefined if the record is not a dead letter. This can happen because any producer may write to the topic.
- */
+/** Returns undefined if the record is not a dead letter, which can happen since any producer may write to the topic. */
 export function letterOf({ topic, partition }: TopicPartition, record: KafkaRecord): DeadLetter | undefined {
   const text = (name: string): string | undefined => headerText(record, prefix + name)
   const number = (name: string): number | undefined =>

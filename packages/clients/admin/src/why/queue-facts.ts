@@ -15,10 +15,7 @@ import { requireShareGroups } from '../queues/share-level.ts'
 import { type GroupReports, leaderReports, type ReportQuestion } from './share-reports.ts'
 import { partitionFindings } from './share-sentences.ts'
 
-/**
- * The state of a share group, as reported by the brokers. Any data that the user is not authorized to read is undefined
- * or omitted.
- */
+/** A share group's state, as reported by the brokers. Data that the user may not read is undefined or omitted. */
 export interface QueueFacts {
   readonly state: GroupState
   readonly partitions: readonly SharePartitionLag[]

@@ -40,10 +40,7 @@ export interface ConsumerOptions extends Isolation {
   readonly bufferedMsMax?: number
   /** Leaders are refreshed at this interval, so that a hung leader is detected before its fetch times out. */
   readonly leadersAgeMsMax?: number
-  /**
-   * If true, the consumer waits indefinitely for an unavailable leader to come back. Storage errors are thrown after
-   * the retry timeout.
-   */
+  /** If true, waits indefinitely for an unavailable leader. Storage errors are thrown after the retry timeout. */
   readonly waitsForLeaders?: boolean
   /** Called when the memory held by fetched records changes. */
   readonly onBuffered?: (bytes: number) => void

@@ -23,10 +23,7 @@ const JOINING = 0
 const LEAVING = -1
 
 export interface Assignment {
-  /**
-   * Incremented each time the member is removed from the group. Once the member has been removed, other members may
-   * consume its partitions.
-   */
+  /** Incremented each time the member is removed from the group, after which others may consume its partitions. */
   readonly incarnation: number
   /** Sorted by topic id. Topics without assigned partitions are omitted. */
   readonly topics: readonly { readonly topicId: string; readonly partitions: readonly number[] }[]
@@ -182,10 +179,7 @@ export class GroupMember {
     }
   }
 
-  /**
-   * Waits for `delayMs`, and then sends heartbeats until `done` returns true. Returns the delay until the next
-   * heartbeat.
-   */
+  /** After `delayMs`, sends heartbeats until `done` returns true. Returns the delay until the next heartbeat. */
   async #runHeartbeats(done: () => boolean, delayMs = 0): Promise<number> {
     const isOver = (): boolean => done() || this.#failure !== undefined
     while (!isOver()) {

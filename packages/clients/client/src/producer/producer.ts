@@ -44,9 +44,7 @@ export interface ProducerRecord extends NewRecord, TopicPartition {}
  * failure.
  */
 export class Producer {
-  /**
-   * Rejects when a record that was passed to `append` has failed, but only after all in-flight batches have completed.
-   */
+  /** Rejects when a record passed to `append` has failed, but only after all in-flight batches have completed. */
   readonly failed: Promise<never>
   readonly #owner: WriterOwner
   readonly #transactions: TransactionManager | undefined

@@ -41,10 +41,7 @@ const lostCodes: ReadonlySet<number | undefined> = new Set([
   ErrorCode.INVALID_SHARE_SESSION_EPOCH
 ])
 
-/**
- * After these errors, the lock may still be valid. A retry may succeed on a new leader, or it may succeed on the same
- * leader later.
- */
+/** After these errors, the lock may still be valid. A retry may succeed on a new leader, or later on the same one. */
 const movedCodes: ReadonlySet<number | undefined> = new Set([
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
@@ -98,10 +95,7 @@ export class LeaderLink {
     })
   }
 
-  /**
-   * Takes over a lock that was granted by a previous leader, so that acknowledgements for the lock are sent to this
-   * leader.
-   */
+  /** Takes over a lock that a previous leader granted, so that acknowledgements for it are sent to this leader. */
   adopt(lock: number): Promise<void> {
     return this.#requests.run(async () => {
       const isOpen = this.#openSession() !== undefined

@@ -30,10 +30,7 @@ function ranksOf(topics: readonly string[], priority: readonly string[]): string
   return [...named, topics.filter((topic) => !priority.includes(topic))].filter(({ length }) => length > 0)
 }
 
-/**
- * The lower priority levels take turns going first. Otherwise, if a high level and a low level were both busy, they
- * could starve the level between them.
- */
+/** The lower levels take turns going first. Otherwise, two busy priority levels could starve the level between them. */
 function rotated(ranks: string[][], take: number): string[][] {
   if (take % TAKES_PER_REVERSAL !== 0 || ranks.length < 2) return ranks
   const lower = ranks.slice(1).toReversed()

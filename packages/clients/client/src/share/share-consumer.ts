@@ -213,10 +213,7 @@ export class ShareConsumer {
     return []
   }
 
-  /**
-   * Each round fetches from the leaders in turn, and only the last fetch waits for records. That fetch waits until
-   * `endMs` at the latest.
-   */
+  /** Each round fetches from the leaders in turn. Only the last fetch waits for records, and never past `endMs`. */
   async #pollLeaders(options: TakeOptions, endMs: number): Promise<Delivery[]> {
     const { topics, bytesMax = DEFAULT_BYTES_MAX } = options
     const routes = Array.from(await this.#currentRoutes(), ([leader, all]) => ({

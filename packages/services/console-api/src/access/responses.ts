@@ -42,10 +42,7 @@ export interface AccessLossesResponse {
   readonly sinceMs: number | null
   /** The brokers that did not report which permissions their clients use. */
   readonly missing: readonly number[]
-  /**
-   * True if the change would remove the caller's permission to alter ACLs. The caller needs that permission to undo the
-   * change.
-   */
+  /** True if the change would remove the caller's permission to alter ACLs, which is needed to undo the change. */
   readonly locksOut: boolean
 }
 

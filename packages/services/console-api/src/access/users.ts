@@ -11,10 +11,7 @@ const ofNewUsers = [
   { name: 'SCRAM-SHA-512', iterations: 4096 }
 ]
 
-/**
- * If `replace` is set, this resets the user's password for every mechanism that the user has. The password appears only
- * in the response.
- */
+/** `replace` resets the password for every mechanism that the user has. The password appears only in the response. */
 export async function givePassword(request: HttpRequest): Promise<PasswordResponse> {
   const { session, caller } = request
   caller.require(permissions.cluster.alter)

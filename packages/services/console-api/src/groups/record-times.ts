@@ -3,9 +3,7 @@ import { LruMap } from '@gregor/base'
 
 const ENTRIES_MAX = 20_000
 
-/**
- * Caches the timestamps of the oldest unread records. Timestamps never change, so an idle group needs only one read.
- */
+/** Caches the timestamps of the oldest unread records. They never change, so an idle group needs only one read. */
 export class RecordTimes implements UnreadTimes {
   readonly #times = new LruMap<{ readonly timeMs: number; readonly endOffset: number | null }>(ENTRIES_MAX)
   readonly #idOf: (topic: string) => string | undefined

@@ -70,9 +70,7 @@ function watchOf(node: HttpNode, caller: Caller) {
 
 const watches: Part<LruMap<ReturnType<typeof watchOf>>> = { open: () => new LruMap(WATCHES_MAX) }
 
-/**
- * Caches the groups and transactions that each caller is allowed to see, because it takes many requests to read them.
- */
+/** Caches the groups and transactions that each caller is allowed to see, because reading them takes many requests. */
 export async function clientFacts(node: HttpNode, caller: Caller): Promise<Omit<InternalFacts, 'vitals'>> {
   const byCaller = node.part(watches)
   const key = `${caller.address} ${caller.principal}`

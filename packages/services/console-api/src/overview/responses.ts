@@ -11,9 +11,7 @@ export interface OverviewResponse {
   readonly problems: readonly ClusterFinding[]
   /** Contains advice, as well as findings that are still pending. */
   readonly remarks: readonly ClusterFinding[]
-  /**
-   * The checks that passed or were incomplete. `text` is either a summary or the reason why the check was incomplete.
-   */
+  /** The checks that passed or were incomplete. `text` is either a summary or the reason why a check was incomplete. */
   readonly checks: readonly { readonly name: string; readonly state: 'passed' | 'unknown'; readonly text: string }[]
   readonly counts: { readonly brokers: number; readonly topics: number; readonly partitions: number }
   /** Cluster-wide samples at 10 s intervals. Null if the caller is not allowed to describe the cluster. */

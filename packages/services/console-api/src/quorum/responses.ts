@@ -20,9 +20,7 @@ export interface QuorumView {
 }
 
 export interface QuorumResponse extends Omit<QuorumView, 'members'> {
-  /**
-   * `afterChange` is the value that `summary` would have if the member were promoted to voter or demoted to observer.
-   */
+  /** `afterChange` is what `summary` would be if the member were promoted to voter or demoted to observer. */
   readonly members: readonly (QuorumNode & { readonly afterChange: string })[]
   /** A bootstrap address for Kafka's command-line tools. */
   readonly bootstrap: string

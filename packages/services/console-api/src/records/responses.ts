@@ -42,10 +42,7 @@ export interface DatumDraft {
   readonly schemaId?: number | undefined
   /** The Protobuf message type. Defaults to the first one in the schema. */
   readonly message?: string | undefined
-  /**
-   * The base64 payload that `text` was decoded from. If the payload still decodes to `text`, the payload is written
-   * unchanged.
-   */
+  /** The base64 payload that `text` was decoded from. It is written unchanged if it still decodes to `text`. */
   readonly original?: string | undefined
 }
 

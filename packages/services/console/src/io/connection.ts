@@ -29,9 +29,7 @@ export const lostSinceMs = signal<number | undefined>(undefined)
 
 export const isConnected = computed(() => lostSinceMs.value === undefined)
 
-/**
- * Polls the broker and the login state. Streaming would tie up one of the six connections that all browser tabs share.
- */
+/** Polls the broker and the login state. Streaming would tie up one of the six connections that browser tabs share. */
 export function watchConnection(): void {
   effect(() => {
     // Rerun after every change, so that a login or logout is shown immediately.

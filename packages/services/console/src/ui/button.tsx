@@ -10,10 +10,7 @@ import { Text } from './text.tsx'
 
 export interface ButtonProps {
   readonly kind?: 'plain' | 'primary' | 'danger' | 'quiet'
-  /**
-   * Set this for buttons in table rows. If a small button is disabled, the reason is shown only when the user hovers
-   * over the button or presses it.
-   */
+  /** Set this for buttons in table rows. A disabled small button shows the reason only when hovered over or pressed. */
   readonly small?: boolean
   readonly icon?: IconName
   /** The label for screen readers. Set it if the visible text does not distinguish this button from others. */

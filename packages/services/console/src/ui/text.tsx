@@ -9,9 +9,7 @@ interface TextProps {
   readonly muted?: boolean
 }
 
-/**
- * Renders untrusted text. Hidden characters are made visible so that they cannot change the direction of adjacent text.
- */
+/** Renders untrusted text. Hidden characters are shown so that they cannot change the direction of adjacent text. */
 export function Text({ value, mono = false, strong = false, small = false, muted = false }: TextProps) {
   const text = <bdi class={mono ? 'mono' : undefined}>{visible(value)}</bdi>
   if (small) return <small>{text}</small>

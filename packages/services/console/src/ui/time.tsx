@@ -11,9 +11,7 @@ export function timeText(ms: number): string {
 
 export const zoneText = (): string => (timeZone.value === 'utc' ? 'UTC' : 'local time')
 
-/**
- * Shows a time including seconds. The date is omitted if it is today. `exact` always shows the date and milliseconds.
- */
+/** Shows a time with seconds. The date is omitted if it is today. `exact` always shows the date and milliseconds. */
 export function Time({ ms, exact = false }: { readonly ms: number; readonly exact?: boolean }) {
   const full = timeText(ms)
   const today = timeText(now.peek()).slice(0, 11)

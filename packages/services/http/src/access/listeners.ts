@@ -2,10 +2,7 @@ import { isAnyHost } from '@gregor/base'
 import type { SaslSettings } from '@gregor/config'
 import { HttpError } from '../http-error.ts'
 
-/**
- * A listener for Kafka clients. The HTTP server has no access rules of its own. Instead, it applies the rules of the
- * Kafka listeners.
- */
+/** The HTTP server has no access rules of its own. Instead, it applies the rules of the Kafka listeners. */
 export interface KafkaListener {
   readonly name: string
   /** The IP address that the listener binds to. It may be a wildcard address. */

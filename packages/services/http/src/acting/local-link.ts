@@ -14,9 +14,7 @@ export interface LocalLinkPorts {
   readonly pauses: Map<string, number>
 }
 
-/**
- * Requests below this size do not wait for memory, so that the console still responds when producers have used it all.
- */
+/** Smaller requests do not wait for memory, so that the console still responds when producers have used it all. */
 const SMALL_BYTES_MAX = 16 * 1024
 
 /** Passes a client's requests to this broker's dispatcher, just as a connection to the Kafka port does. */

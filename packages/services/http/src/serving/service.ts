@@ -46,10 +46,7 @@ export class HttpService {
   readonly #stop = new AbortController()
   readonly #parts = new Parts()
   readonly #inFlight = new Map<Incoming, Promise<unknown>>()
-  /**
-   * There is one function for each running request. The function aborts the request if the request's login is no longer
-   * valid.
-   */
+  /** Each running request has one function, which aborts the request if its login is no longer valid. */
   readonly #loginChecks = new Set<() => void>()
   readonly #admission: Admission
   readonly #relay: Relay

@@ -29,10 +29,7 @@ export function ruleSetIn(fields: Fields, name: string): Fields | undefined {
   return ruleSet
 }
 
-/**
- * Rejects a rule list whose name is misspelled, because clients would never run the rules in it. Stored rules are not
- * checked.
- */
+/** Rejects a rule list whose name is misspelled, because clients would never run it. Stored rules are not checked. */
 export function requireKnownRuleKeys(ruleSet: Fields | undefined): void {
   const known = [...ruleLists, 'enableAt']
   const unknown = Object.entries(ruleSet ?? {}).find(([key, value]) => value !== null && !known.includes(key))

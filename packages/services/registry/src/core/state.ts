@@ -106,10 +106,7 @@ export class RegistryState {
     return this.#byReference.all(versionKeyText(place))
   }
 
-  /**
-   * Deleting an entry requires one tombstone for each encoding of its key. Otherwise the entry would reappear after
-   * compaction.
-   */
+  /** A deleted entry needs one tombstone for each encoding of its key, or it would reappear after compaction. */
   recordsOf(entry: Entry): StoreRecord[] {
     const record = recordOf(entry)
     const foreign = record.value === null ? (this.#foreignKeys.get(record.key) ?? []) : []

@@ -138,10 +138,7 @@ export class Fields {
     return value === undefined ? undefined : new Fields(value, this.#code, this.#prefix + name)
   }
 
-  /**
-   * Calls `read` for each item, treating the item as if it were a field. Example: `list('ids', (item, at) =>
-   * item.integer(at))`.
-   */
+  /** Calls `read` for each item as if it were a field. Example: `list('ids', (item, at) => item.integer(at))`. */
   list<Item>(name: string, read: (item: Fields, at: string) => Item | undefined): Item[] | undefined {
     const items = this.json(name)
     if (items === undefined) return undefined

@@ -29,10 +29,7 @@ export function receiptText({ broker, member, lock }: Receipt): string {
   return bytes.toString('base64url')
 }
 
-/**
- * Returns the distinct receipts in a body. The body contains either plain receipts or the JSON lines from a `take`
- * response.
- */
+/** Returns the distinct receipts in a body, which contains plain receipts or the JSON lines from a `take` response. */
 export async function receiptsIn(body: Buffer): Promise<Receipt[]> {
   const texts = new Set<unknown>()
   for await (const text of textsIn(body))

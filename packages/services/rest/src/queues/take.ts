@@ -38,10 +38,7 @@ export async function take(request: HttpRequest): Promise<HttpResponse> {
   return lines === '' || signal.aborted ? noContent : content('application/x-ndjson', lines)
 }
 
-/**
- * Authorizes every HTTP request. This is necessary because the member's Kafka requests always carry the address of the
- * member's first worker.
- */
+/** Authorizes every HTTP request, because the member's Kafka requests always carry the address of its first worker. */
 export function requirePermissions({ caller }: HttpRequest, queue: Pick<Membership, 'group' | 'topics'>): void {
   caller.require(permissions.group.read, queue.group)
   for (const topic of queue.topics) caller.require(permissions.topic.read, topic)

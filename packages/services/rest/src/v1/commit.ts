@@ -14,10 +14,7 @@ import { type EventId, parseEventId } from './event-id.ts'
 
 type Member = ConsumerGroupDescribeResponse['groups'][number]['members'][number]
 
-/**
- * Commits the offsets that are encoded in an event id. Any broker can handle this request. The committed offsets never
- * move backward.
- */
+/** Commits the offsets encoded in an event id. Any broker can handle this. Committed offsets never move backward. */
 export async function commitEvent(request: HttpRequest): Promise<HttpResponse> {
   const { caller, session } = request
   const id = await eventIdIn(request)

@@ -192,10 +192,7 @@ export class ConsumerInstance {
     for (const position of positions) this.#committed.delete(partitionText(position))
   }
 
-  /**
-   * Handles a rebalance that happens between reads, so that new members do not have to wait. If this attempt fails, the
-   * next read tries again.
-   */
+  /** Handles a rebalance between reads, so that new members need not wait. If this fails, the next read tries again. */
   #syncWhileIdle(): void {
     this.exclusively(async () => (this.#isProcessing ? undefined : this.#subscription?.sync())).catch(this.#logFailure)
   }

@@ -15,16 +15,10 @@ export interface PollOptions {
   readonly format: Format
   /** The default if the request has no timeout. */
   readonly timeoutMs: number
-  /**
-   * The response is delayed until either the total size of the keys and values reaches this limit, or the timeout
-   * expires.
-   */
+  /** The response is delayed until the total size of the keys and values reaches this limit or the timeout expires. */
   readonly bytesMin: number
   readonly signal: AbortSignal
-  /**
-   * Called before each poll while the response is still empty. This call is the only point at which the assignment can
-   * change.
-   */
+  /** Called before each poll while the response is still empty. The assignment can change only during this call. */
   readonly prepare?: () => Promise<void> | undefined
 }
 

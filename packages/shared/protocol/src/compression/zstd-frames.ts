@@ -1,8 +1,6 @@
 import { corrupt } from './faults.ts'
 
-/**
- * Parses just enough of a zstd frame (RFC 8878, 3.1) to find its maximum decompressed size, without decompressing it.
- */
+/** Parses just enough of a zstd frame (RFC 8878, 3.1) to find its maximum decompressed size. */
 const FRAME_MAGIC = 0xfd2fb528
 const SKIPPABLE_MAGIC = 0x184d2a50
 const BLOCK_BYTES_MAX = 128 * 1024

@@ -19,10 +19,7 @@ const node: ZstdOfNode | undefined = 'zstdDecompressSync' in zlib ? (zlib as unk
 let wasm: ZstdOfWasm | undefined
 let loading: Promise<void> | undefined
 
-/**
- * Loads a zstd implementation, unless this Node version has one built in. A process must await this function before it
- * handles records.
- */
+/** Loads a zstd implementation, unless Node has one built in. A process must await this before it handles records. */
 export function prepareZstd(): Promise<void> {
   if (node) return Promise.resolve()
   loading ??= load()

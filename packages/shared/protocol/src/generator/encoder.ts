@@ -125,10 +125,7 @@ function encodeElement(plan: MessagePlan, struct: PlannedStruct, field: PlannedF
   return text.includes('\n') ? `{\n${indent(text)}\n}` : text
 }
 
-/**
- * Chooses between the statement for the compact encoding and the statement for the classic encoding. If possible, the
- * choice is made at code generation time.
- */
+/** Chooses between the statements for the compact and classic encodings, at code generation time if possible. */
 function pick(plan: MessagePlan, struct: PlannedStruct, field: PlannedField, compact: string, plain: string): string {
   const ofStruct = flexibility(plan.flexibleFrom, struct.reach)
   const settled = ofStruct === 'sometimes' ? flexibility(plan.flexibleFrom, field.presence) : ofStruct

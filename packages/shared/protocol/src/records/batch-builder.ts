@@ -5,10 +5,7 @@ import { putVarint, varintBytes } from './varint.ts'
 
 const FIRST_BYTES = 1024
 
-/**
- * Builds a record batch one record at a time. Each record is encoded immediately rather than kept as an object, which
- * is efficient for many small records.
- */
+/** Encodes each record immediately rather than keeping it as an object, which is efficient for many small records. */
 export class BatchBuilder {
   #buffer: Buffer
   #end: number = BATCH_HEADER_BYTES

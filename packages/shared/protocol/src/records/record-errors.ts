@@ -5,10 +5,7 @@ import type { RecordError, RecordsFault } from './validate.ts'
 export interface RecordRules {
   /** True if the topic is compacted. Keys are then required, because compaction would discard a record without one. */
   readonly needsKeys: boolean
-  /**
-   * How far a producer's timestamps may differ from the broker's clock. This is undefined if the topic uses
-   * LogAppendTime.
-   */
+  /** How far a producer's timestamps may differ from the broker's clock. Undefined if the topic uses LogAppendTime. */
   readonly timestamps: TimestampRules | undefined
 }
 

@@ -37,9 +37,7 @@ export interface ScramCredential extends ScramKeys {
 
 export const SALT_RANDOM_BYTES = 17
 
-/**
- * Formats a salt as digits and letters, as Kafka's tools do, so that the salt does not reveal which tool created it.
- */
+/** Formats a salt as digits and letters, as Kafka's tools do, so that it does not reveal which tool created it. */
 export function scramSalt(random: Uint8Array): Buffer {
   const number = BigInt(`0x${Buffer.from(random).toString('hex')}`)
   return Buffer.from(BigInt.asUintN(130, number).toString(36))

@@ -2,10 +2,7 @@ import { invariant } from '@gregor/base'
 import { INT64_MAX, INT64_MIN, TWO_TO_32 } from './int64.ts'
 import { unencodable } from './protocol-error.ts'
 
-/**
- * Records of at least this size are passed by reference. For smaller records, it is cheaper to copy them than to add an
- * extra chunk.
- */
+/** Records of at least this size are passed by reference. Copying smaller records is cheaper than adding a chunk. */
 const REFERENCE_BYTES_MIN = 2048
 
 /** Strings of up to this many characters are written byte by byte. Their length fits in one byte. */

@@ -21,17 +21,11 @@ import { type AvroType, DEPTH_MAX, nameOf, type RecordType, type UnionType } fro
 const NOT_FINITE: readonly Json[] = ['NaN', 'Infinity', '-Infinity']
 const TOO_MANY_STEPS = 'The data is too large once defaults are filled in, or matches too many union branches.'
 
-/**
- * The reason why a value does not match. Unions cause many mismatches, so a mismatch is not thrown and its message is
- * formatted lazily.
- */
+/** Unions cause many mismatches, so a mismatch is not thrown and its message is formatted lazily. */
 interface Mismatch {
   readonly path: readonly (string | number)[]
   readonly reason: () => string
-  /**
-   * Set if the value has the correct JSON type. In that case, `reason` is more helpful than a list of the expected
-   * types.
-   */
+  /** Set if the value has the correct JSON type, which makes `reason` more helpful than a list of expected types. */
   readonly isSpecific?: true
 }
 
@@ -63,9 +57,7 @@ export function fitsAsDefault(type: AvroType, json: Json): boolean {
 class Encoder {
   readonly output = new ByteWriter()
   readonly #budget = new Budget(JSON_LENGTH_MAX, TOO_MANY_STEPS)
-  /**
-   * True while a default value is being encoded. Default values have no union wrappers and may contain unknown keys.
-   */
+  /** True while a default value is being encoded. Defaults have no union wrappers and may contain unknown keys. */
   #inDefault = false
   readonly #isStandardJson: boolean
 

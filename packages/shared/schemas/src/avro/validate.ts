@@ -8,10 +8,7 @@ import { type EnumType, type Field, type NamedType, nameOf, primitives } from '.
 const NAME = /^[\p{L}_][\p{L}\p{Nd}_]*$/u
 const ORDERS = ['ascending', 'descending', 'ignore']
 
-/**
- * Only new schemas are validated. Schemas that were stored by other registries may violate these rules, but it must
- * still be possible to load them.
- */
+/** Only new schemas are validated. Those stored by other registries may violate these rules, but must still load. */
 export function validateTypes(types: Iterable<NamedType>): void {
   for (const type of types) {
     for (const part of type.name.split('.')) validateName(part)

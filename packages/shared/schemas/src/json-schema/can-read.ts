@@ -79,10 +79,7 @@ class Inclusion {
     )
   }
 
-  /**
-   * The order of the branches usually stays the same between schema versions. In that case, there is no need to compare
-   * every pair of branches.
-   */
+  /** Branches usually keep their order between schema versions. If they do, there is no need to compare every pair. */
   #matchesInOrder(branches: readonly Shape[], { choice }: Shape): boolean {
     if (choice === undefined || choice.branches.length > branches.length) return false
     return choice.branches.every((branch, index) => this.walk.read(branches[index]!, [branch]).length === 0)
@@ -107,10 +104,7 @@ function casesByChoice(writers: readonly Shape[]): Shape[][] | undefined {
   )
 }
 
-/**
- * Splits the writer schema into one case for each allowed kind. If that is not possible, splits it into one case for
- * each allowed value.
- */
+/** Splits the writer schema into one case per allowed kind or, if that is not possible, one per allowed value. */
 function casesByValue({ shapes, kinds, values }: Written): Shape[][] | undefined {
   if (kinds.length > 1) return kinds.map((kind) => [...shapes, shapesOfKinds.get(kind)!])
   if (values === undefined || values.size === 1) return undefined

@@ -50,10 +50,7 @@ export interface Shape extends Partial<Record<LimitKeyword, JsonNumber>>, Partia
   dependentSchemas?: ReadonlyMap<string, Shape>
   ref?: Shape
   allOf?: readonly Shape[]
-  /**
-   * If `choice` is set, this shape has no other keywords. Such a shape is added to the `allOf` of the shape that
-   * declares the choice.
-   */
+  /** A shape with `choice` has no other keywords. It is added to the `allOf` of the shape that declares the choice. */
   choice?: { readonly keyword: 'anyOf' | 'oneOf'; readonly branches: readonly Shape[] }
 }
 

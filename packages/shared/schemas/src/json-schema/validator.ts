@@ -31,10 +31,7 @@ export function compileValidator(root: Shape): (json: Json) => void {
   }
 }
 
-/**
- * Converts the schema to a single JSON Schema document (draft 2020-12), so that ajv and the compatibility check
- * interpret the schema the same way.
- */
+/** Converts the schema to a single JSON Schema document, so that ajv and the compatibility check interpret it alike. */
 function toDraft2020(root: Shape): object {
   const targets = new Map([[root, 0]])
   const refer = (target: Shape): string => {

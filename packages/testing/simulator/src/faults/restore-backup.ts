@@ -7,17 +7,11 @@ import { Client } from '../workloads/client/client.ts'
 import { SeededRandom } from '../world/random.ts'
 import type { SimCluster } from '../world/sim-cluster.ts'
 
-/**
- * If the bucket is healthy, a request can still take effect for up to this long after the process that sent it has
- * exited.
- */
+/** If the bucket is healthy, a request can still take effect up to this long after the sending process has exited. */
 const LATE_CALLS_MS = 200
 const LIMIT_MS = 60_000
 
-/**
- * Returns the number of times that a run restores its backup. This uses a separate random generator, so that other runs
- * are unaffected.
- */
+/** Returns how many times a run restores its backup. A separate random generator keeps other runs unaffected. */
 export function drawRestores(seed: number, hasBucket: boolean): number {
   const random = new SeededRandom(seed ^ 0xbac0)
   return random.chance(hasBucket ? 0.3 : 0.03) ? random.pick([1, 1, 2])! : 0

@@ -3,9 +3,7 @@ import type { BucketStep } from '../world/sim-bucket.ts'
 
 type Step = QueueStep | BucketStep
 
-/**
- * Delays each fault until the next time that a given step is reached by a queue client or by a request to the bucket.
- */
+/** Delays each fault until a queue client or a request to the bucket next reaches a given step. */
 export class Steps {
   readonly #waiting = new Map<Step, (nodeId: number) => void>()
 

@@ -207,10 +207,7 @@ function failDisk<Key extends keyof typeof diskFaultMs>(
   later(random.skewed(leastMs, mostMs), () => (storage.faults[key] = workingDisk()[key]))
 }
 
-/**
- * The brokers that lead these topics are the share coordinators, the group coordinators and the brokers that receive
- * dead letters.
- */
+/** The leaders of these topics are the share and group coordinators and the brokers that receive dead letters. */
 const topicsBehindQueues = ['__share_group_state', '__share_group_state', '__consumer_offsets', queueTopics.deadLetters]
 
 /** Clients can still reach the node, so it keeps acting as leader until it learns that it was replaced. */
@@ -271,10 +268,7 @@ function withLossyNode(context: FaultContext, act: (node: SimNode) => void): boo
   return true
 }
 
-/**
- * A replica on a failed disk cannot be elected. Therefore, if one node is allowed to lose its disk, the disks of all
- * other nodes must not fail.
- */
+/** A replica on a failed disk cannot be elected, so if one node may lose its disk, no other node's disk may fail. */
 function disksAtRisk({ cluster }: FaultContext): readonly SimNode[] {
   return cluster.lossyNode === undefined ? cluster.nodes : [cluster.lossyNode]
 }

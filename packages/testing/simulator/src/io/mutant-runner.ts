@@ -19,9 +19,7 @@ const HANGS_MAX = 3
 
 export class MutantRunner {
   readonly #options: MutantRunOptions
-  /**
-   * For each seed, whether the run passes when no mutant is applied. A seed that always fails cannot detect a mutant.
-   */
+  /** For each seed, whether the run passes without a mutant. A seed that always fails cannot detect a mutant. */
   readonly #passesClean = new Map<string, Promise<boolean>>()
 
   constructor(options: MutantRunOptions) {

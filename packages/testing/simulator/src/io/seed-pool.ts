@@ -2,9 +2,7 @@ import { type ChildProcess, fork } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import type { SeedResult, SeedTask } from './seed-messages.ts'
 
-/**
- * A seed is considered stuck after this time. Most seeds take a second, but they can take far longer on a busy machine.
- */
+/** A seed is considered stuck after this time. Most seeds take a second, but can take far longer on a busy machine. */
 const SEED_MS_MAX = 900_000
 const worker = fileURLToPath(new URL('./seed-worker.js', import.meta.url))
 /** Each run allocates millions of short-lived objects, so a larger young generation cuts the run time by 10%. */

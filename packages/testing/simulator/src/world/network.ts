@@ -16,10 +16,7 @@ export interface NetworkProfile {
 
 interface Route {
   cut: boolean
-  /**
-   * The number of times that the route has been cut. A timer uses this count to check whether the route has been cut
-   * again since the timer was set.
-   */
+  /** How many times the route has been cut. A timer uses this to detect any cut made since the timer was set. */
   cuts: number
   extraDelayMs: number
   /** The route's extra latency in the absence of faults, on top of the base latency. */

@@ -42,9 +42,7 @@ export class SimNode implements ObservedNode {
   #process: SimProcess | undefined
   #running: RunningNode | undefined
   #stopping = false
-  /**
-   * Whether the node must be restarted after a clean shutdown. Restarts are required once fault injection has ended.
-   */
+  /** Whether the node must be restarted after a clean shutdown. This is required once fault injection has ended. */
   #keptUp = false
   damaged = false
   lostDir = false

@@ -11,10 +11,7 @@ const OVERHEAD_BYTES = 200
 export interface Destination {
   readonly fileSystem: FileSystem
   readonly folder: string
-  /**
-   * Only one row group is held in memory at a time. A file is closed after the row group that makes its size reach
-   * `fileBytes`.
-   */
+  /** Only one row group is in memory at a time. A file ends with the row group that makes it reach `fileBytes`. */
   readonly limits?: { readonly rowGroupBytes: number; readonly fileBytes: number }
 }
 

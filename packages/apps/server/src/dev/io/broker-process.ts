@@ -20,10 +20,7 @@ const bin = fileURLToPath(new URL(`${toPackage}/bin/gregor.cjs`, import.meta.url
 
 interface SpawnSettings {
   readonly environment?: Readonly<Record<string, string | undefined>> | undefined
-  /**
-   * The `gregor` command to run, if the broker should run a different version of Gregor. Defaults to this version's
-   * command.
-   */
+  /** The `gregor` command to run, if the broker should run a different version. Defaults to this version's command. */
   readonly command?: string | undefined
 }
 

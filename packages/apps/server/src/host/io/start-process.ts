@@ -14,10 +14,7 @@ export interface HostProcess extends BrokerProcess {
   handOver(socket: Socket, first: Buffer): boolean
 }
 
-/**
- * The child process shares its parent's log output and exits when the parent exits. `respond` handles host-wide
- * requests.
- */
+/** The child process shares its parent's log output and exits with its parent. `respond` handles host-wide requests. */
 export function startProcess(
   file: string,
   { config, properties }: ProcessConfig,

@@ -104,10 +104,7 @@ function reassign(state: ControllerState, { topic: name, partition: index, repli
   return move(state, partition, { original, target }, rules)
 }
 
-/**
- * A broker that is down can keep a replica that it already has. However, assigning a new replica to that broker would
- * block the reassignment forever.
- */
+/** A broker that is down can keep its replicas, but giving it a new one would block the reassignment forever. */
 function targetProblem(
   { image }: ControllerState,
   target: readonly BrokerId[],

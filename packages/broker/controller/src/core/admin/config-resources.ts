@@ -122,10 +122,7 @@ export interface ConfigChange {
   readonly warning: string | undefined
 }
 
-/**
- * Validates the new configs in `after`, and returns the records that apply them in place of the resource's current
- * configs.
- */
+/** Validates the configs in `after`, and returns the records that replace the resource's current configs with them. */
 export function configChange(
   state: ControllerState,
   resource: ConfigResource,

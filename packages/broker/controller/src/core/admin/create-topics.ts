@@ -65,10 +65,7 @@ export function createTopics(request: CreateTopicsRequest, requestId?: string): 
 
 interface TopicContext extends OperationContext {
   readonly recordsLeft: number
-  /**
-   * The topic names in this request, indexed by collision key. A name can collide not only with an existing topic, but
-   * also with another name in the same request.
-   */
+  /** The topic names in this request, by collision key. They can collide with each other or with existing topics. */
   readonly taken: ReadonlyMap<string, string>
   /** The id that this request assigns to the topic, or undefined for a random id. */
   readonly ownId: TopicId | undefined

@@ -102,10 +102,7 @@ export function expireDelegationToken(
   }
 }
 
-/**
- * Returns the token that has this HMAC. If the client cannot change the token, returns an error code that gives the
- * reason.
- */
+/** Returns the token that has this HMAC, or an error code that explains why the client cannot change the token. */
 function usableToken(
   { image, config }: ControllerState,
   { hmac, principal, nowMs }: { readonly hmac: Buffer; readonly principal: string; readonly nowMs: number }

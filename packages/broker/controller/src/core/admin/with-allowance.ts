@@ -1,7 +1,7 @@
 import type { MutationAllowance } from '../mutation-quotas.ts'
 import type { Operation } from '../outcome.ts'
 
-/** Applies a mutation allowance to all time slices of the operation. */
+/** Makes all time slices of the operation share one controller mutation quota. */
 export function withAllowance<Response>(
   allowance: MutationAllowance,
   operation: Operation<Response>

@@ -48,10 +48,7 @@ export interface BootstrappingNode {
    * used, the quorum starts only when all nodes agree on the voters.
    */
   readonly mustAgree: boolean
-  /**
-   * True if the node had a metadata log in the past. In that case, a quorum already exists, so the node must never
-   * bootstrap a new one.
-   */
+  /** True if the node once had a metadata log. A quorum then exists, so the node must never bootstrap a new one. */
   readonly lost: boolean
 }
 

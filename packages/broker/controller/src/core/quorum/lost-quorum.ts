@@ -30,10 +30,7 @@ export function hasLostLog(image: Image, state: QuorumState): boolean {
   return !hasLog(state) || (state.applied !== undefined && state.applied.index < image.appliedIndex)
 }
 
-/**
- * Explains why the quorum could not elect a leader even with all voters running. Returns undefined if the responses do
- * not reveal such a reason.
- */
+/** Explains why the quorum could not elect a leader even with all voters running, if the responses reveal a reason. */
 export function whyQuorumIsLost(
   image: Image,
   voters: readonly BrokerId[],

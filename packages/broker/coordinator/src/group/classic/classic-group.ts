@@ -94,10 +94,7 @@ export interface ClassicGroup {
   readonly members: Map<string, Member>
   /** Member ids by group.instance.id. */
   readonly staticMembers: Map<string, string>
-  /**
-   * The expiry timers of pending members. A pending member has received an id in a MEMBER_ID_REQUIRED response
-   * (KIP-394) but has not joined yet.
-   */
+  /** The expiry timers of members that got an id in a MEMBER_ID_REQUIRED response (KIP-394) but have not joined yet. */
   readonly pendingMembers: Map<string, number>
   /** Members that have joined the current generation and have not sent SyncGroup yet. */
   readonly pendingSync: Set<string>

@@ -7,10 +7,7 @@ import { GroupStateName } from './classic-group.ts'
 import { isCurrentGeneration, validateMember } from './members.ts'
 import { extendSession } from './session.ts'
 
-/**
- * Heartbeat (key 12): extends the member's session. If a rebalance is in progress, the response tells the member to
- * rejoin.
- */
+/** Heartbeat (key 12): extends the member's session. During a rebalance, the response tells the member to rejoin. */
 export function heartbeat(context: GroupContext, input: HeartbeatInput): void {
   const { request, requestId } = input
   const consumerGroup = context.state.consumerGroups.get(request.groupId)

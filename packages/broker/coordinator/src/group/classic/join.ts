@@ -47,10 +47,7 @@ export function join(context: GroupContext, input: JoinInput): void {
   else joinKnownMember(context, group, input)
 }
 
-/**
- * If a group has no members, it continues from its stored generation. This applies even if a tombstone for the group is
- * pending.
- */
+/** A group with no members continues from its stored generation, even if a tombstone for the group is pending. */
 function getOrCreateGroup(context: GroupContext, groupId: string): ClassicGroup {
   const known = context.state.classicGroups.get(groupId)
   if (known !== undefined) return known

@@ -24,10 +24,7 @@ export function validateMember(
   return owner === memberId ? ErrorCode.NONE : ErrorCode.FENCED_INSTANCE_ID
 }
 
-/**
- * Whether a request carries either the current generation or the epoch that the member is still using (see
- * `epochBefore`).
- */
+/** Whether a request has the current generation or the epoch that the member is still using (see `epochBefore`). */
 export const isCurrentGeneration = (group: ClassicGroup, memberId: string, generation: number): boolean =>
   generation === group.generation || generation === group.members.get(memberId)?.epochBefore
 

@@ -11,10 +11,7 @@ import { applyAssignment, failAssignment, prepareRebalance } from './rebalance.t
 import { syncFailure, syncSuccess } from './responses.ts'
 import { extendSession } from './session.ts'
 
-/**
- * SyncGroup (key 14). The leader's request contains the assignment. The assignment is stored before it is sent to any
- * member.
- */
+/** SyncGroup (key 14). The leader's request contains the assignment, which is stored before any member receives it. */
 export function sync(context: GroupContext, input: SyncInput): void {
   const { request, requestId } = input
   const consumerGroup = context.state.consumerGroups.get(request.groupId)

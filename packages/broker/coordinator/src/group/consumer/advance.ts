@@ -13,10 +13,7 @@ import type { Rejection } from './responses.ts'
 import { hashTopics, type Members, type Regexes, sameSubscription, subscribedTopics } from './subscriptions.ts'
 import { computeTarget } from './target.ts'
 
-/**
- * Describes the member that sent a heartbeat. With the classic protocol, it describes the member that sent a JoinGroup
- * request.
- */
+/** Describes the member that sent a heartbeat or, with the classic protocol, a JoinGroup request. */
 interface MemberUpdate {
   readonly memberId: string
   /** The member as currently stored in the group. */

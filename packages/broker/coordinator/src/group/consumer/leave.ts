@@ -35,10 +35,7 @@ export function leaveConsumerGroup(context: GroupContext, { request, requestId }
   else fenceMembers(context, group, [memberId], { cause: 'left', responses })
 }
 
-/**
- * The member keeps its partitions until its session expires, except that any partitions it was revoking are released
- * immediately.
- */
+/** The member keeps its partitions until its session expires, but immediately releases any that it was revoking. */
 function leaveTemporarily(
   context: GroupContext,
   group: ConsumerGroup,

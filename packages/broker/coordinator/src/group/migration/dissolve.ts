@@ -2,10 +2,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { disconnect, emitRemoval } from '../classic/members.ts'
 import type { GroupContext } from '../context.ts'
 
-/**
- * Undoes a downgrade that the log rejected. Removes the classic group if there is one. The members of that group then
- * have to retry.
- */
+/** Undoes a downgrade that the log rejected. Removes the classic group, if any. Its members then have to retry. */
 export function dissolveClassicGroup(context: GroupContext, groupId: string): void {
   const classic = context.state.classicGroups.get(groupId)
   if (classic === undefined) return

@@ -10,10 +10,7 @@ import type { GroupContext } from '../context.ts'
 import { dissolveClassicGroup } from './dissolve.ts'
 import { downgradeGroup, shouldDowngrade } from './downgrade.ts'
 
-/**
- * True if the joining static classic member would replace the group's last consumer-protocol member. That replacement
- * downgrades the group.
- */
+/** True if the joining static classic member would replace the last consumer-protocol member, causing a downgrade. */
 export function takesOverFromLast(context: GroupContext, group: ConsumerGroup, request: JoinGroupRequest): boolean {
   const owner = ownerOf(group, request)
   if (owner === undefined || group.members.get(owner)!.classicMemberMetadata !== null) return false
@@ -53,10 +50,7 @@ export function replaceConsumerGroup(context: GroupContext, group: ConsumerGroup
   })
 }
 
-/**
- * If the log rejected the deletion of a consumer group, this removes the classic group that had replaced that consumer
- * group.
- */
+/** If the log rejected the deletion of a consumer group, this removes the classic group that had replaced it. */
 function onConsumerGroupReplaced(context: GroupContext, groupId: string, errorCode: number): void {
   const group = context.state.consumerGroups.get(groupId)
   if (group === undefined) context.state.consumerSoftState.delete(groupId)

@@ -65,10 +65,7 @@ export function convertClassicGroup(
   return { records }
 }
 
-/**
- * Members that have an assignment come first, because an assignment takes precedence over what other members claim to
- * own.
- */
+/** Members with an assignment come first, because an assignment takes precedence over what others claim to own. */
 const assignedFirst = ({ members }: ClassicGroup): readonly Member[] =>
   [...members.values()].sort((left, right) => Number(right.assignment.length > 0) - Number(left.assignment.length > 0))
 

@@ -32,10 +32,7 @@ export function deletionFailures({ calls, outcomes }: FinishedDeletion): Readonl
   return new Map(byTopic.filter(([, { errorCode }]) => errorCode !== ErrorCode.NONE))
 }
 
-/**
- * Returns the records that remove the topics whose state has been fully deleted. The deletion is retried for the
- * remaining topics.
- */
+/** Returns the records that remove the topics whose state is fully deleted. Deletion is retried for the others. */
 export function recordsAfterDeletion(
   context: GroupContext,
   group: ShareGroup,

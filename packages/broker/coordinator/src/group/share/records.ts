@@ -7,20 +7,14 @@ export type ShareMember = ShareGroupMemberMetadataValue
 /** The assignment that was last sent to a member. Partitions are shared, so they never have to be revoked. */
 export interface ShareAssignment {
   readonly memberEpoch: number
-  /**
-   * The member's previous epoch. A member is still using this epoch if it missed the response that carried its latest
-   * epoch.
-   */
+  /** A member is still using this epoch if it missed the response that carried its latest epoch. */
   readonly previousMemberEpoch: number
   readonly assigned: Assignment
 }
 
 /** The partitions for which a group has state on the share coordinators. The three sets are disjoint. */
 export interface StatePartitions {
-  /**
-   * The partitions whose state may not exist yet. This does not include partitions that were added after the group
-   * subscribed.
-   */
+  /** The partitions whose state may not exist yet, excluding those that were added after the group subscribed. */
   readonly initializing: Assignment
   /** The partitions whose share state exists. Only these partitions are assigned to members. */
   readonly initialized: Assignment

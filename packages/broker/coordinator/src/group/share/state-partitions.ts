@@ -63,10 +63,7 @@ export function forgetTopics(states: StatePartitions, matches: (topicId: string)
   }
 }
 
-/**
- * Converts partitions to their stored form. Deleted topics are omitted, because the share coordinators drop the state
- * of those topics.
- */
+/** Converts partitions to their stored form. Omits deleted topics, because the share coordinators drop their state. */
 export function withNames(states: StatePartitions, topics: TopicsView): NamedStatePartitions {
   const topicNames = new Map<string, string>()
   for (const topicId of topicsWithState(states)) {

@@ -58,10 +58,7 @@ export interface Pruning {
 export interface ShareShard extends ShareCoreOptions {
   /** Keyed by `shareKeyName`. */
   readonly states: VersionedMap<string, StoredState>
-  /**
-   * The states whose snapshots were rejected by the log in this round. Changes to these states are still written as
-   * updates.
-   */
+  /** The states whose snapshots the log rejected in this round. Changes to them are still written as updates. */
   readonly oversized: Set<string>
   /** The states that have a tombstone in the log. Set only if the partition may take over misplaced state. */
   deletedStates: VersionedMap<string, true> | undefined

@@ -3,10 +3,7 @@ import type { InputOf, Mark, Pruning, ShareContext, ShareEffect, ShareShard } fr
 import type { ShareStateRecord } from './record-codec.ts'
 import { snapshotOf, weightOf } from './stored-state.ts'
 
-/**
- * The number of state batches that are written in each step (about 200 KB). If a state has more batches than this, it
- * is written in a step of its own.
- */
+/** The number of state batches written per step (about 200 KB). A state with more batches gets a step of its own. */
 const STEP_WEIGHT = 10_000
 
 const STEP_TIMER = 1

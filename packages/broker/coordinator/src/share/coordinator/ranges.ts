@@ -89,10 +89,7 @@ function overlay(left: Ranges, right: Ranges, startOffset: number): number[] {
   }
 }
 
-/**
- * If the range at index `at` contains `offset`, returns the end of that range. Otherwise, returns the end of the gap
- * that precedes the range.
- */
+/** Returns the end of the range at index `at` if it contains `offset`, or else the end of the gap before that range. */
 function sameUntil(ranges: Ranges, at: number, offset: number): number {
   const first = ranges[at] ?? Infinity
   return offset < first ? first - 1 : ranges[at + 1]!

@@ -79,10 +79,7 @@ const hiddenTopics = {
   errorMessage: 'The group has described topic(s) that the client is not authorized to describe.'
 }
 
-/**
- * Indicates that authorized operations were not requested. In versions that lack the field, this is the only valid
- * value.
- */
+/** Means that authorized operations were not requested. It is the only valid value in versions that lack the field. */
 const NOT_REQUESTED = -2147483648
 
 /** If the client requested its authorized operations, removes the operations that it may not perform (KIP-430). */

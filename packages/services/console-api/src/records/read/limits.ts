@@ -1,9 +1,7 @@
 import { SLICE_BYTES } from './slices.ts'
 
 interface ThrottlePolicy {
-  /**
-   * The fraction of a broker's time that all console readers combined may use. The rest is reserved for Kafka clients.
-   */
+  /** The fraction of a broker's time that all console readers combined may use. The rest is for Kafka clients. */
   readonly share: number
   /** How much work is allowed before throttling starts. */
   readonly burstMs: number
@@ -37,10 +35,7 @@ export interface Pacing {
 
 /** Throttles readers in proportion to the time it takes to read a slice, which is longer on a busy broker. */
 export class Throttle {
-  /**
-   * The amount of work that readers may still do before they are delayed again. The value is negative if they have
-   * exceeded their share.
-   */
+  /** How much work readers may still do before they are delayed again. Negative if they have exceeded their share. */
   #creditMs = alone.burstMs
   #countedMs = -Infinity
   #recordsIn = 0

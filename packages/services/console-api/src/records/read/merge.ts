@@ -32,10 +32,7 @@ interface Lane {
 export class Merge {
   readonly #lanes: ReadonlyMap<number, Lane>
   readonly #order: ScanOrder
-  /**
-   * The row limit for one read. It is set to twice the average number of rows per partition, so that only a few rows
-   * need to be buffered.
-   */
+  /** The row limit for one read. It is twice the average per partition, so that few rows need to be buffered. */
   readonly #share: number
   #rowsLeft: number
   #reachedMs: number | undefined

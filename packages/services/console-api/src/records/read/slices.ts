@@ -2,10 +2,7 @@ import type { BatchHeader } from '@gregor/protocol'
 import type { ScanOrder } from '../responses.ts'
 import type { Span } from './range.ts'
 
-/**
- * The event loop handles a fetch of this size in well under 5 ms. A batch that is larger than this size is still
- * returned in full.
- */
+/** The event loop handles a fetch of this size in well under 5 ms. A larger batch is still returned in full. */
 export const SLICE_BYTES = 256 << 10
 
 interface Fetched {
@@ -53,10 +50,7 @@ export class Slicer {
     return sliceOf(fetched, { ...span, to: Math.min(span.to, fetched.nextOffset) })
   }
 
-  /**
-   * Logs can only be read forward, so step back by an estimated distance. If that goes back too far, try a shorter
-   * step.
-   */
+  /** Logs can only be read forward, so step back by an estimated distance. If that is too far, try a shorter step. */
   async #last(span: Span, bytesMax: number): Promise<Slice> {
     const { partition, to } = span
     for (let step = (this.#stepsPerByte.get(partition) ?? FIRST_STEP / bytesMax) * bytesMax; ;) {

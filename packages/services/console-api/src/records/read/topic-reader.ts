@@ -84,9 +84,7 @@ export class TopicReader {
     })
   }
 
-  /**
-   * Only the worker can see which schemas the records use, so repeat the job until the worker reports no new schemas.
-   */
+  /** Only the worker can see which schemas the records use, so repeat the job until the worker reports no new ones. */
   async #work(job: Job, slice: Slice): Promise<JobResults[Job['kind']]> {
     if (this.#schemas.size > SCHEMAS_MAX) this.#schemas.clear()
     const bytesMax = Math.min(BATCH_BYTES_MAX, this.#request.node.memory.answers.bytesMax)

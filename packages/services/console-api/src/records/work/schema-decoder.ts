@@ -68,9 +68,7 @@ export class SchemaDecoder {
     this.#codecs = codecs
   }
 
-  /**
-   * The most frequent unknown schema ids. The list is capped, because arbitrary binary data can look like a schema id.
-   */
+  /** The most frequent unknown schema ids. The list is capped, because arbitrary bytes can look like a schema id. */
   get wanted(): SchemaTag[] {
     const missed = [...this.#missed.values()].toSorted((a, b) => b.times - a.times)
     return missed.slice(0, WANTED_MAX).map(({ tag }) => tag)

@@ -19,10 +19,7 @@ interface Change {
   readonly user?: string
 }
 
-/**
- * `isPending` blocks the action until the preview has either loaded or failed to load. The preview shows which
- * permissions would be revoked.
- */
+/** `isPending` blocks the action until the preview of the permissions to be revoked has loaded or failed to load. */
 export function useLosses(change: Change | undefined): Preview<AccessLossesResponse> & { readonly isPending: boolean } {
   const preview = usePreview<AccessLossesResponse>('access/losses', change)
   return { ...preview, isPending: !preview.isCurrent && preview.error === undefined }

@@ -1,10 +1,7 @@
 import type { ComponentChildren } from 'preact'
 import { Table } from '../../ui/index.ts'
 
-/**
- * The pages in docs/runbooks, keyed by name. The build embeds them, so that users can open them without internet
- * access.
- */
+/** The pages in docs/runbooks, by name. The build embeds them so that they can be opened without internet access. */
 declare const RUNBOOKS: readonly [name: string, markdown: string][]
 
 const runbooks = new Map(RUNBOOKS)

@@ -2,9 +2,7 @@ import { parseSpan, parseTime } from '@gregor/base/format'
 
 export const timeExamples = 'Type a time like 2026-03-01 14:05, 14:05 or 15 min ago.'
 
-/**
- * Accepts a date, a time of day, a date with a time, an age, or epoch milliseconds. `zone` is the default time zone.
- */
+/** Accepts a date, a time of day, both together, an age, or epoch milliseconds. `zone` is the default time zone. */
 export function parseTypedTime(typed: string, zone: 'local' | 'utc', nowMs: number): number | undefined {
   const text = typed.trim()
   if (/^\d+$/.test(text)) return /^\d{12,15}$/.test(text) ? Number(text) : undefined

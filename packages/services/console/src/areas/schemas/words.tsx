@@ -21,10 +21,7 @@ export function VersionLinks({ versions }: { readonly versions: readonly Subject
   )
 }
 
-/**
- * The registry is served on the same port as the console. If `body` is a string, it is treated as the name of a file
- * that contains the body.
- */
+/** The registry shares the console's port. If `body` is a string, it is the name of a file that contains the body. */
 export function curl(method: string, address: string, body?: object | string): string {
   const { canLogIn = false, principal } = session.value ?? {}
   const login = canLogIn && principal !== 'User:ANONYMOUS' ? ['-u', principal?.replace(/^User:/, '')] : []

@@ -1,8 +1,6 @@
 import { booleanKey, configKeys, listKey, optional, passwordKey, stringKey } from '../../config-key.ts'
 
-/**
- * TLS configs for SSL and SASL_SSL listeners. Clients use the same config names for their key stores and trust stores.
- */
+/** TLS configs for SSL and SASL_SSL listeners. Clients use the same names for their key stores and trust stores. */
 export const tlsKeys = configKeys({
   'ssl.client.auth': stringKey({
     defaultValue: 'none',

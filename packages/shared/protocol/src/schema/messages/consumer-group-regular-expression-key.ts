@@ -1,8 +1,6 @@
 import { data, string } from '../schema.ts'
 
-/**
- * The __consumer_offsets key for a resolved regular expression of a consumer group (KIP-848). Its record type is 16.
- */
+/** The __consumer_offsets key (record type 16) for a resolved regular expression of a consumer group (KIP-848). */
 export const consumerGroupRegularExpressionKey = data({
   name: 'ConsumerGroupRegularExpressionKey',
   versions: '0',

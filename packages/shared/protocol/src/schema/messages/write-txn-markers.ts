@@ -1,8 +1,6 @@
 import { api, array, bool, int16, int32, int64, int8, string, struct } from '../schema.ts'
 
-/**
- * Writes transaction end markers to partitions. Coordinators send this request, as do tools that abort transactions.
- */
+/** Writes transaction end markers to partitions. It is sent by coordinators and by tools that abort transactions. */
 export const writeTxnMarkers = api({
   key: 27,
   name: 'WriteTxnMarkers',

@@ -74,9 +74,7 @@ function compareBytes(name: string, left: ReadLog, right: ReadLog): void {
   throw new Violation('P10', `${name}: replicas differ at byte ${at}: ${what}`)
 }
 
-/**
- * Each broker compacts its logs independently, so compare only the batches that are still complete on both replicas.
- */
+/** Brokers compact their logs independently, so compare only the batches that are still complete on both replicas. */
 function compareShared(name: string, left: ReadLog, right: ReadLog): void {
   compareEnds(name, left, right)
   const batches = new Map(Array.from(batchesIn(left.records), (batch) => [identityOf(batch), batch]))

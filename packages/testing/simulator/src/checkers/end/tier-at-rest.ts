@@ -5,10 +5,7 @@ import { keyOf } from '../partitions/histories.ts'
 import { coveredFrom, segmentOf } from '../segment-objects.ts'
 import { eventually } from './eventually.ts'
 
-/**
- * A re-elected leader may not be the first node to learn of its new epoch. It can lag behind the first node by up to
- * this long.
- */
+/** A re-elected leader may learn of its new epoch up to this long after the first node does. */
 const HANDOVER_MS = 500
 
 /** O4: after the faults end, the bucket has all closed segments from the log start onward. O5: it has no older ones. */

@@ -52,10 +52,7 @@ export interface PartitionHistory {
   readonly objects: Map<string, TierObject>
   /** The batches that were ever uploaded to the bucket, by base offset. */
   readonly uploaded: Map<number, Batch>
-  /**
-   * Nodes that have been removed from the replica set at some point. If such a node is added again, it starts with an
-   * empty log.
-   */
+  /** Nodes that were removed from the replica set at some point. If one is added again, it starts with an empty log. */
   readonly left: Set<number>
   /**
    * True if the topic has never allowed unclean elections and has never allowed writes to be acknowledged before they
@@ -82,9 +79,7 @@ export interface HostedLog {
   epochStart: number
   /** True if the replica is the leader and has established its high watermark. */
   serves: boolean
-  /**
-   * True if the node's metadata changed during this event. In that case, the leader may have acted on older metadata.
-   */
+  /** True if the node's metadata changed during this event. If so, the leader may have acted on older metadata. */
   learned: boolean
 }
 
@@ -101,10 +96,7 @@ export function mayHaveBeenRecreated(
   return (damaged || lostDir || left.has(id)) && ![...state.isr, ...state.elr].some((broker) => broker === id)
 }
 
-/**
- * Looks at the leaders of all epochs before `leaderEpoch`, and returns the entry of the leader that exposed the highest
- * end offset.
- */
+/** Returns the entry of the leader that exposed the highest end offset in any epoch before `leaderEpoch`. */
 export function exposedBefore({ exposures }: PartitionHistory, leaderEpoch: number): Exposure | undefined {
   let most: Exposure | undefined
   for (const exposure of exposures.values()) {

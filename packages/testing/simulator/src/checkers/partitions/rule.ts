@@ -5,9 +5,7 @@ import type { HostedLog, LogPosition, PartitionHistory } from './history.ts'
 export interface PartitionRule {
   /** Called when a process opens a log. `left` is the state that an earlier process left on this disk, if any. */
   opened?(hosted: HostedLog, left: { readonly durable: number; readonly logStart: number } | undefined): void
-  /**
-   * Called when the log's offsets have changed since the last observation. The replica state has already been updated.
-   */
+  /** Called when the log's offsets have changed since the last observation, after the replica state is updated. */
   moved?(hosted: HostedLog, before: LogPosition): void
   /** Called when the node becomes leader, in `hosted.leaderEpoch`. */
   leads?(hosted: HostedLog): void

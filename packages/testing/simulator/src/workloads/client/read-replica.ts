@@ -1,10 +1,7 @@
 import { ErrorCode } from '@gregor/protocol'
 import type { PartitionData } from '@gregor/protocol/messages/fetch'
 
-/**
- * Real clients return to the leader after five minutes. No simulation run lasts that long, so the simulated clients
- * return sooner.
- */
+/** Real clients return to the leader after five minutes. No run lasts that long, so simulated clients return sooner. */
 const LEASE_MS = 500
 
 /** Tracks whether a rack-aware consumer reads a partition from the leader or from a preferred replica (KIP-392). */

@@ -66,9 +66,7 @@ export class ConfigWriter {
     })
   }
 
-  /**
-   * Checks that every broker has either the last acknowledged value or the value of a write whose outcome is unknown.
-   */
+  /** Checks that every broker has either the last acknowledged value or that of a write whose outcome is unknown. */
   async check(): Promise<void> {
     if (this.#last !== undefined) {
       await Promise.all(this.#world.brokerIds.map((nodeId) => this.#checkBroker(nodeId, this.#last!)))

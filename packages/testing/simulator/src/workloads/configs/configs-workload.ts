@@ -6,10 +6,7 @@ import { ConfigWriter } from './config-writer.ts'
 /** Topic configs that can have any value without affecting a run. Each writer uses one of them. */
 const keys = ['delete.retention.ms', 'min.compaction.lag.ms', 'file.delete.delay.ms', 'segment.jitter.ms']
 
-/**
- * Creates writers that keep the metadata log busy. Each writer tracks which values its config may have at the end of
- * the run.
- */
+/** Creates writers that keep the metadata log busy. Each writer tracks the possible final values of its config. */
 export function createConfigsWorkload(worldOf: WorldOf, shape: WorkloadShape): Workload {
   const world = worldOf('configs')
   const topic = shape.topics[0]!.name

@@ -21,9 +21,7 @@ export interface MemberOptions {
   readonly sessionTimeoutMs: number
   readonly rebalanceTimeoutMs: number
   readonly heartbeatMs: number
-  /**
-   * An active member randomly commits offsets, leaves the group and rejoins it. Other members just stay in the group.
-   */
+  /** An active member randomly commits offsets, leaves the group and rejoins it. Other members just stay in it. */
   readonly activeMember: boolean
 }
 

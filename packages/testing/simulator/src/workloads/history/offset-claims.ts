@@ -6,10 +6,7 @@ interface Acked {
   readonly end: number
 }
 
-/**
- * A response from a leader that reports an end offset lower than an offset that had already been acknowledged when the
- * request was sent.
- */
+/** A leader's response whose end offset is below an offset that was acknowledged before the request was sent. */
 interface Shortfall extends Claim {
   readonly missing: readonly Acked[]
 }
@@ -81,9 +78,7 @@ export class OffsetClaims {
     this.#ends.set(leaderEpoch, Math.max(claimed, this.#ends.get(leaderEpoch) ?? 0))
   }
 
-  /**
-   * Call this after all records have been read. `epochOf` returns the leader epoch in which a sent batch was appended.
-   */
+  /** Call this after all records are read. `epochOf` returns the leader epoch in which a sent batch was appended. */
   check(epochOf: (send: Send) => number | undefined): void {
     for (const { leaderEpoch, claimed, who, missing } of this.#shortfalls) {
       for (const { send, end } of missing) {

@@ -175,10 +175,7 @@ export class PartitionHistory {
     if (places.length > possible) throw this.#violation('duplicate', message)
   }
 
-  /**
-   * Checks that a batch is stored at the offset at which it was acknowledged. The check applies only if the batch is
-   * idempotent or was sent only once.
-   */
+  /** Checks that a batch that is idempotent, or was sent only once, is stored at its acknowledged offset. */
   #checkAckedOffset(send: Send): void {
     const { kind, attempts, ackedAt } = send
     if (ackedAt === undefined || (kind !== 'idempotent' && attempts > 1)) return

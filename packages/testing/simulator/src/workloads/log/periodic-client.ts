@@ -3,10 +3,7 @@ import { Client } from '../client/client.ts'
 import type { LogHistory } from '../history/log-history.ts'
 import type { PartitionHistory } from '../history/partition-history.ts'
 
-/**
- * A client that acts on a random partition at random intervals. It skips an action if the previous one is still
- * running.
- */
+/** Acts on a random partition at random intervals. It skips an action if the previous one is still running. */
 export abstract class PeriodicClient {
   readonly client: Client
   protected readonly history: LogHistory

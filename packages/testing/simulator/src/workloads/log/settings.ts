@@ -1,10 +1,7 @@
 import type { Random } from '@gregor/base'
 
 export interface LogWorkloadSettings {
-  /**
-   * The number of producers of each kind. The kinds are idempotent producers, non-idempotent producers with acks=all,
-   * and producers with acks=1.
-   */
+  /** The numbers of idempotent producers, non-idempotent producers with acks=all, and producers with acks=1. */
   readonly idempotentProducers: number
   readonly allProducers: number
   readonly oneProducers: number
@@ -19,10 +16,7 @@ export interface LogWorkloadSettings {
   readonly deliveryTimeoutMs: number
 }
 
-/**
- * Picks random default settings. The load is high enough for every fault to affect clients, but low enough to keep runs
- * fast.
- */
+/** Picks random defaults. The load is high enough for every fault to affect clients, but low enough for fast runs. */
 export function drawLogSettings(random: Random): LogWorkloadSettings {
   const pick = (values: readonly number[]): number => values[random.int(values.length)]!
   return {

@@ -55,9 +55,7 @@ const OTHER_FACTORS_OF_10 = 3
 /** The final check gives up on an unresponsive broker after this many attempts. Other checks report such brokers. */
 const ATTEMPTS_MAX = 200
 
-/**
- * Keeps reassigning partitions, even while earlier reassignments are in progress. At the end, it checks the replicas.
- */
+/** Keeps reassigning partitions, even while earlier reassignments are in progress. Checks the replicas at the end. */
 export class MovesWorkload implements Workload {
   readonly name = 'moves'
   readonly #process: ClientProcess

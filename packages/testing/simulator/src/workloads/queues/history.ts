@@ -16,10 +16,7 @@ export interface LogRecord extends KafkaRecord {
 export interface Acknowledgement {
   readonly verdict: Verdict
   readonly sentMs: number
-  /**
-   * 'refused' means that the request had no effect. After any other error, or if the response was lost, the effect is
-   * unknown.
-   */
+  /** 'refused' means that the request had no effect. After other errors or a lost response, the effect is unknown. */
   outcome: 'unknown' | 'confirmed' | 'refused'
   /** When the response arrived, or Infinity if there was none. */
   respondedMs: number
@@ -47,10 +44,7 @@ export interface Delivery {
 
 /** A group's activity in a partition, counted from the group's creation or from its last offset reset. */
 export interface Round {
-  /**
-   * This field is undefined in the first round, because `share.auto.offset.reset` determines the start offset in that
-   * round.
-   */
+  /** Undefined in the first round, because `share.auto.offset.reset` determines the start offset in that round. */
   readonly resetTo: number | undefined
   /** Whether a reset request got no response. Such a request may still take effect at any time. */
   readonly mayRestart: boolean
@@ -61,10 +55,7 @@ export class QueueHistory {
   readonly group: GroupSettings
   readonly partition: number
   readonly rounds: Round[] = [{ resetTo: undefined, mayRestart: false, deliveries: [] }]
-  /**
-   * The number of fetches that got no response. For any given record, each of these fetches may have used up one
-   * delivery attempt.
-   */
+  /** The number of fetches that got no response. Each may have used up one delivery attempt of any given record. */
   unansweredFetches = 0
 
   constructor(group: GroupSettings, partition: number) {

@@ -148,9 +148,7 @@ class QueuesWorkload implements Workload {
     })
   }
 
-  /**
-   * Q10: once the workers start accepting every record, each group reaches the end of every partition and has no lag.
-   */
+  /** Q10: once the workers start accepting all records, each group reaches the end of every partition with no lag. */
   async #waitUntilDone(): Promise<void> {
     const operator = this.#operator
     let last = { left: '', sinceMs: operator.nowMs }

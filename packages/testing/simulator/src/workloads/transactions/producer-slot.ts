@@ -25,10 +25,7 @@ const RESTART_MS_MAX = 1500
 /** When the workload stops, one in N processes is killed. The coordinator must end any transactions left open. */
 const ABANDON_ONE_IN = 3
 
-/**
- * A transactional id that is used by a series of processes. Sometimes two processes believe that they own the id at the
- * same time.
- */
+/** A transactional id that is used by a series of processes. Sometimes two of them both believe that they own it. */
 export class ProducerSlot {
   readonly options: ProducerSlotOptions
   readonly #world: ClientWorld
@@ -60,10 +57,7 @@ export class ProducerSlot {
     for (const process of this.#living) if (this.#world.random.int(ABANDON_ONE_IN) === 0) this.#kill(process)
   }
 
-  /**
-   * Called before a transaction starts. It may schedule this process to be killed, or schedule a competing process to
-   * start.
-   */
+  /** Called before a transaction starts. It may schedule this process to be killed or a competing process to start. */
   endanger(process: ClientProcess): void {
     const { random, scheduler } = this.#world
     const outcome = random.int(100)

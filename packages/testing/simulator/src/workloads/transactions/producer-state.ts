@@ -25,10 +25,7 @@ export interface ProducerState {
   readonly history: TransactionHistory
   readonly options: TransactionalClientOptions
   readonly coordinator: CoordinatorLink
-  /**
-   * Old protocol only. The producer needs a new epoch if a request may still be in flight or if its sequence numbers
-   * have a gap.
-   */
+  /** Old protocol only. True if a request may still be in flight or if the producer's sequence numbers have a gap. */
   needsEpoch: boolean
   /** Whether a broker's clock has jumped backwards. That broker may keep rejecting client writes. */
   clockRefuses: boolean

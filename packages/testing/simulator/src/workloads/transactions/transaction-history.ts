@@ -10,9 +10,7 @@ export class TransactionHistory {
   /** The latest producer id and epoch that InitProducerId returned, by transactional id. */
   readonly #newest = new Map<string, ProducerIdentity>()
 
-  /**
-   * For each transactional id, the number of InitProducerId requests and the number of those whose outcome is unknown.
-   */
+  /** For each transactional id, the number of InitProducerId requests and how many of them have an unknown outcome. */
   readonly #takeovers = new Map<string, { asked: number; unanswered: number }>()
 
   constructor({ topics }: WorkloadShape) {
@@ -47,9 +45,7 @@ export class TransactionHistory {
     return this.#ofSend.get(send)!
   }
 
-  /**
-   * Registers an InitProducerId request. The returned number is used to detect whether another producer sent one later.
-   */
+  /** Registers an InitProducerId request. The result is used to detect whether another producer sent one later. */
   asksFor(transactionalId: string): number {
     const { asked, unanswered } = this.#takeovers.get(transactionalId) ?? { asked: 0, unanswered: 0 }
     this.#takeovers.set(transactionalId, { asked: asked + 1, unanswered: unanswered + 1 })

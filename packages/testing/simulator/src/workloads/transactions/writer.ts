@@ -39,9 +39,7 @@ export async function write(
   }
 }
 
-/**
- * Ends a transaction. The transaction is aborted if it can no longer commit. Returns false if the process must exit.
- */
+/** Ends a transaction, aborting it if it can no longer commit. Returns false if the process must exit. */
 export async function finish(client: TransactionalClient, transaction: Transaction, commit: boolean): Promise<boolean> {
   const step = await client.end(transaction, commit)
   if (step !== 'abort') return step === 'done'

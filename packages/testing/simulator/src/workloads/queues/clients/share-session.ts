@@ -50,10 +50,7 @@ export class ShareSession {
     this.#options = options
   }
 
-  /**
-   * Fetches from these partitions and includes the acknowledgements in the request. A request that renews a lock
-   * returns no data.
-   */
+  /** Fetches from these partitions and includes the acknowledgements. A request that renews a lock returns no data. */
   async fetch(wanted: readonly number[], decisions: readonly Decision[]): Promise<Held[]> {
     const { nodeId, fetchSettings, histories, onStep } = this.#options
     const requestedMs = this.#nowMs

@@ -110,10 +110,7 @@ export class Worker {
     this.#serving.delete(nodeId)
   }
 
-  /**
-   * Processes the records in `held`. A record is removed from `held` as soon as the worker has either chosen an outcome
-   * for the record or abandoned the record.
-   */
+  /** Processes the records in `held`, removing each one as soon as the worker chooses its outcome or abandons it. */
   async #work(session: ShareSession, held: Map<string, Held>): Promise<Decision[]> {
     const { activeMember, group, counts } = this.#options
     const fault = activeMember ? this.#drawFault() : undefined

@@ -43,9 +43,7 @@ export function certainDeliveries(evidence: Evidence, { resetTo, mayRestart, del
   )
 }
 
-/**
- * There are no locks below the log start offset, so the leader accepts any acknowledgement for an offset in that range.
- */
+/** There are no locks below the log start offset, so the leader accepts any acknowledgement in that range. */
 export function mayBeDeleted({ records }: Evidence, { offset }: { readonly offset: number }, atMs: number): boolean {
   const { deletedSinceMs } = records.get(offset)!
   return deletedSinceMs < Infinity && deletedSinceMs <= atMs
