@@ -279,6 +279,11 @@ describe('from Apache Kafka to Gregor and back', () => {
     for (const id of ids) start('kafka', id)
     await allInSync()
     expect(await insideChecksums()).toEqual(ofGregor)
-    expect(await java('dump')).toEqual(inKafka)
+    // The last records become readable only after Kafka has replicated them to node 3, which was stopped first.
+    const dumpIfComplete = async () => {
+      const lines = await java('dump')
+      return lines.length >= inKafka.length ? lines : undefined
+    }
+    expect(await until('Kafka serves all of its records', dumpIfComplete, timeoutMs)).toEqual(inKafka)
   })
 })
