@@ -16,7 +16,9 @@ const { values } = parseArgs({ options: { minutes: { type: 'string', default: '3
 const seconds = Math.round(Number(values.minutes) * 60)
 if (!(seconds >= 4)) throw new Error('--minutes must be a number, and at least 0.1')
 
-const cluster = await startCluster({ node: fastNode(), settings: promptDeletion })
+// A deleted segment must be kept until the slowest reader has received its response.
+const settings = { ...promptDeletion, 'log.segment.delete.delay.ms': '10000' }
+const cluster = await startCluster({ node: fastNode(), settings })
 const retention = (segmentMib, retentionMib) => ({
   'segment.bytes': String(segmentMib << 20),
   'retention.bytes': String(retentionMib << 20)

@@ -289,7 +289,11 @@ export class ClientSocket {
 
   private readonly logFailedSlice = (error: Error): void => {
     const { id, listener } = this.connection
-    this.options.log.warn('slice', { connection: id, listener }, `Closed a connection: ${error.message}`)
+    this.options.log.warn(
+      'slice',
+      { connection: id, listener },
+      `Closed a connection because a fetch response could not be completed: ${error.message}`
+    )
   }
 
   private logRefusal(why: string): void {

@@ -1,6 +1,8 @@
-import { type FileHandle, type FileSlice, Offset, SLICE_BYTES_MAX, SLICE_BYTES_MIN } from '@gregor/base'
+import { type FileSlice, Offset, SLICE_BYTES_MAX, SLICE_BYTES_MIN } from '@gregor/base'
 import { BATCH_HEADER_BYTES, lastOffsetOf, MAGIC_V2, magicOf, readBatchHeader } from '@gregor/protocol'
+import { errorCode } from '../errors.ts'
 import { lastEntryWithin } from '../index/offset-index.ts'
+import { DELETED_SUFFIX } from '../layout.ts'
 import { logName, type LogServices, type LogState } from '../log-state.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { ReadOptions } from '../types.ts'
@@ -18,7 +20,7 @@ export async function findSlice(
   { segment, position }: { readonly segment: Segment; readonly position: number },
   { maxBytes, upTo }: ReadOptions
 ): Promise<{ readonly slice: FileSlice; readonly nextOffset: Offset } | undefined> {
-  const { generation, swaps } = state
+  const use = fileUser(state, services, segment)
   const { path, writtenBytes, offsetIndex, baseOffset } = segment
   const endMax = Math.min(position + Math.min(maxBytes, SLICE_BYTES_MAX), writtenBytes - BATCH_HEADER_BYTES)
   const end = lastEntryWithin(offsetIndex, { lastOffset: Offset(upTo - 1), position: endMax }, baseOffset)
@@ -32,21 +34,33 @@ export async function findSlice(
   })
   // The index may be damaged, so check that the expected batch starts at the end of the slice.
   if (!isSendable || magicOf(next) !== MAGIC_V2 || lastOffsetOf(next, 0) !== end.lastOffset) return undefined
+  return { slice: { position, length, use }, nextOffset: Offset(readBatchHeader(next, 0).baseOffset) }
+}
 
+/** Returns a function that gives access to the segment's file for as long as the file keeps its current content. */
+function fileUser(state: LogState, services: LogServices, segment: Segment): FileSlice['use'] {
+  const { generation, swaps } = state
   const checkUnchanged = (): void => {
     // This also detects a deleted log, whose path may already belong to a new topic with the same name.
     if (state.failure !== undefined) throw state.failure
-    if (state.generation === generation && state.swaps === swaps && state.segments.includes(segment)) return
-    throw new Error(`a segment of ${logName(state)} was removed or replaced before its records were sent`)
+    if (state.generation === generation && state.swaps === swaps) return
+    throw new Error(`a segment of ${logName(state)} was truncated or replaced before its records were sent`)
   }
-  const use = async <Value>(work: (file: FileHandle) => Promise<Value>): Promise<Value> => {
-    checkUnchanged()
-    return services.files.use(segment.path, 'write', async (file) => {
+  return async (work) => {
+    const checked: typeof work = async (file) => {
       checkUnchanged()
       const value = await work(file)
       checkUnchanged()
       return value
-    })
+    }
+    checkUnchanged()
+    try {
+      return await services.files.use(segment.path, 'write', checked)
+    } catch (error) {
+      if (errorCode(error) !== 'ENOENT') throw error
+    }
+    // Retention renames a segment and keeps it for file.delete.delay.ms, so responses in progress can still finish.
+    const renamed = await services.fileSystem.open(segment.path + DELETED_SUFFIX, 'read')
+    return checked(renamed).finally(() => renamed.close())
   }
-  return { slice: { position, length, use }, nextOffset: Offset(readBatchHeader(next, 0).baseOffset) }
 }

@@ -112,6 +112,16 @@ describe('a file slice', () => {
     expect(sliceOf(records)).toBeUndefined()
   })
 
+  test('can still be read after retention has removed its segment', async () => {
+    const config = { 'segment.bytes': 1_500_000, 'retention.bytes': 1_000_000 }
+    const log = await filledLog({ batchSizes: largeBatches, config })
+    const slice = await firstSlice(log)
+    const before = await bytesOf(slice!)
+    await log.applyRetention()
+    expect(log.logStartOffset).toBe(14)
+    expect((await bytesOf(slice!)).equals(before)).toBe(true)
+  })
+
   test('cannot be read after the topic was deleted and recreated', async () => {
     const { logs, log } = await filledLogs({ batchSizes: largeBatches })
     const slice = await firstSlice(log)
@@ -126,6 +136,6 @@ describe('a file slice', () => {
     const log = await filledLog({ batchSizes: largeBatches })
     const slice = await firstSlice(log)
     await log.truncateTo(Offset(2))
-    await expect(bytesOf(slice!)).rejects.toThrow('was removed or replaced before its records were sent')
+    await expect(bytesOf(slice!)).rejects.toThrow('was truncated or replaced before its records were sent')
   })
 })
