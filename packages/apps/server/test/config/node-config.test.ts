@@ -144,7 +144,7 @@ describe('node config', () => {
     expect(warnings).toEqual([expect.stringMatching(/every certificate that the trust store of CONTROLLER trusts/)])
     for (const protocol of ['SASL_SSL', 'SASL_PLAINTEXT']) {
       expect(problemsOf(map(protocol))).toEqual([
-        expect.stringMatching(`has CONTROLLER:${protocol}, .* use CONTROLLER:SSL, or CONTROLLER:PLAINTEXT`)
+        expect.stringMatching(`has CONTROLLER:${protocol}, .* use CONTROLLER:SSL, or use CONTROLLER:PLAINTEXT`)
       ])
     }
   })

@@ -5,7 +5,7 @@ import { asError, bufferPool, type FileSlice, sliceOf } from '@gregor/base'
 
 /**
  * The number of bytes to copy into a buffer and write if nothing can be sent directly. The write completes once there
- * is room in the socket buffer.
+ * is space in the socket buffer.
  */
 const COPIED_BYTES = 128 * 1024
 

@@ -61,6 +61,10 @@ function fileUser(state: LogState, services: LogServices, segment: Segment): Fil
     }
     // Retention renames a segment and keeps it for file.delete.delay.ms, so responses in progress can still finish.
     const renamed = await services.fileSystem.open(segment.path + DELETED_SUFFIX, 'read')
-    return checked(renamed).finally(() => renamed.close())
+    try {
+      return await checked(renamed)
+    } finally {
+      await renamed.close()
+    }
   }
 }

@@ -21,7 +21,7 @@ async function killedInBurst(recoveryPoint: number, operation: number): Promise<
     write(offset)
     await flushed(log)
   }
-  await time.advance(60_000)
+  time.advance(60_000)
   await new Promise(setImmediate)
   expect(String(await disk.readFile('/data/recovery-point-offset-checkpoint'))).toContain(`orders 0 ${recoveryPoint}`)
 
