@@ -143,10 +143,9 @@ function paced({ records, recordBytes, rate, clients, partitions }) {
   }
 }
 
-/** Writes large batches for a fixed time. Retention limits the 18 replicas to about 4 GB in total. */
+/** Writes large batches for a fixed time, with default topic configs. One minute needs up to 40 GB of disk space. */
 function sustained({ seconds }) {
   return {
-    topic: { configs: { 'segment.bytes': String(64 << 20), 'retention.bytes': String(128 << 20) } },
     fillsDisk: true,
     warmUpScale: 0.1,
     run: async (cluster, topic, scale) => {
