@@ -49,9 +49,14 @@ export {
   type ConfigSynonym
 } from './resolve.ts'
 export type { ShareGroupConfig } from './keys/share-group-keys.ts'
-export { resolveShareGroupConfig, type ShareSettings } from './share-group-config.ts'
+export {
+  configBeyondKafkaLimits,
+  keepsEveryLock,
+  resolveShareGroupConfig,
+  type ShareSettings
+} from './share-group-config.ts'
 export { listenerProtocols, securityProtocols, type SecurityProtocol } from './security-protocol.ts'
-export { brokerConfigSources, ConfigSource, type BrokerConfigSources } from './sources.ts'
+export { brokerConfigSources, sharedDefault, ConfigSource, type BrokerConfigSources } from './sources.ts'
 export {
   checkClientMetricsConfigs,
   checkDynamicBrokerConfigs,

@@ -27,3 +27,32 @@ export function resolveShareGroupConfig(
   }
   return { ...defaultValues(shareGroupKeys), ...own }
 }
+
+/**
+ * Whether the locks on all of a group's records survive a leader change. Losing a lock would repeat a job that may run
+ * only once, or a job that runs for longer than Kafka's default limit for locks.
+ */
+export const keepsEveryLock = (
+  config: Pick<ShareGroupConfig, 'share.delivery.count.limit' | 'share.record.lock.duration.ms'>
+): boolean => config['share.delivery.count.limit'] === 1 || config['share.record.lock.duration.ms'] > 60_000
+
+/**
+ * Returns the name of a group config that a broker with Kafka's limits would clamp. Earlier versions of Gregor have
+ * those limits. They accept a broker config only within Kafka's range, and use Kafka's default if it is not set.
+ */
+export function configBeyondKafkaLimits(
+  overrides: ReadonlyMap<string, string>,
+  broker: ShareSettings
+): string | undefined {
+  const upperLimit = (configured: number, kafka: { readonly max: number; readonly defaultValue: number }): number =>
+    configured <= kafka.max ? configured : kafka.defaultValue
+  const attempts = Number(overrides.get('share.delivery.count.limit'))
+  const attemptsMax = upperLimit(broker['group.share.max.delivery.count.limit'], { max: 25, defaultValue: 10 })
+  if (attempts < 2 || attempts > attemptsMax) return 'share.delivery.count.limit'
+  const lockMs = Number(overrides.get('share.record.lock.duration.ms'))
+  const lockMsMax = upperLimit(broker['group.share.max.record.lock.duration.ms'], {
+    max: 3_600_000,
+    defaultValue: 60_000
+  })
+  return lockMs > lockMsMax ? 'share.record.lock.duration.ms' : undefined
+}

@@ -31,6 +31,22 @@ export function brokerConfigSources(
   return {
     dynamic: image.configOverrides(ConfigResourceType.broker, String(broker)),
     dynamicDefault: image.configOverrides(ConfigResourceType.broker, ''),
-    static: config.explicit
+    static: withSharedDefault(config.explicit, image)
   }
+}
+
+/**
+ * Elections lose records if a leader and the controller disagree on `min.insync.racks`. The active controller therefore
+ * stores the value from its own file in this metadata resource, and every node uses that value in place of its own.
+ */
+export const sharedDefault = { type: 1_040, name: '', key: 'min.insync.racks' } as const
+
+function withSharedDefault(file: ReadonlyMap<string, string>, image: ConfigurationsImage): ReadonlyMap<string, string> {
+  const { type, name, key } = sharedDefault
+  const shared = image.configOverrides(type, name).get(key)
+  if ((shared ?? '1') === (file.get(key) ?? '1')) return file
+  const values = new Map(file)
+  if (shared === undefined) values.delete(key)
+  else values.set(key, shared)
+  return values
 }

@@ -1,5 +1,10 @@
 import { expect, test } from '@jest/globals'
-import { checkGroupConfigs, defaultBrokerConfig, resolveShareGroupConfig } from '../src/index.ts'
+import {
+  checkGroupConfigs,
+  configBeyondKafkaLimits,
+  defaultBrokerConfig,
+  resolveShareGroupConfig
+} from '../src/index.ts'
 
 const problemOf = (name: string, value: string | number, broker = defaultBrokerConfig): string | undefined => {
   const checked = checkGroupConfigs(new Map([[name, String(value)]]), broker)
@@ -48,4 +53,19 @@ test.each([
   ['isolation.level', 'share.isolation.level']
 ])('spring-kafka#4195: the error for setting %s on a group suggests the correct key', (name, right) => {
   expect(problemOf(name, 5)).toContain(`did you mean ${right}?`)
+})
+
+test.each([
+  ['share.delivery.count.limit', 1, {}, true],
+  ['share.delivery.count.limit', 10, {}, false],
+  ['share.delivery.count.limit', 11, {}, true],
+  ['share.delivery.count.limit', 25, { 'group.share.max.delivery.count.limit': 25 }, false],
+  ['share.record.lock.duration.ms', 60_000, {}, false],
+  ['share.record.lock.duration.ms', 43_200_000, {}, true],
+  ['share.record.lock.duration.ms', 600_000, { 'group.share.max.record.lock.duration.ms': 600_000 }, false]
+] as const)("accepts %s=%d with the broker configs %j; beyond Kafka's limits: %s", (key, value, set, isBeyond) => {
+  const broker = { ...defaultBrokerConfig, ...set }
+  const overrides = new Map([[key, String(value)]])
+  expect([problemOf(key, value, broker), resolveShareGroupConfig(overrides, broker)[key]]).toEqual([undefined, value])
+  expect(configBeyondKafkaLimits(overrides, broker)).toBe(isBeyond ? key : undefined)
 })

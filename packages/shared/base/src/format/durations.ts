@@ -1,14 +1,31 @@
 import { countText, plural } from './amounts.ts'
 
-const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, min: 60_000, h: 3_600_000, d: 86_400_000 }
+const units: readonly (readonly [names: RegExp, ms: number])[] = [
+  [/^(?:ms|millis|milliseconds?)$/i, 1],
+  [/^(?:s|secs?|seconds?)$/i, 1000],
+  // A capital M usually means months.
+  [/^m$/, 60_000],
+  [/^(?:mins?|minutes?)$/i, 60_000],
+  [/^(?:h|hrs?|hours?)$/i, 3_600_000],
+  [/^(?:d|days?)$/i, 86_400_000]
+]
 
 /** Describes the syntax that `parseSpan` accepts. Used in error messages. */
 export const spanWords = 'a number and a unit, as in 500ms, 30s, 5m, 2h or 1d'
 
-/** Parses a duration such as `30s` into milliseconds. Returns undefined if the text is not a duration. */
+/** Parses a duration such as `30s` or `1h30m` into milliseconds. Returns undefined if the text is not a duration. */
 export function parseSpan(text: string): number | undefined {
-  const [, amount, unit = ''] = /^(\d{1,10}(?:\.\d+)?) ?(ms|s|m|min|h|d)$/.exec(text) ?? []
-  return amount === undefined ? undefined : Math.round(Number(amount) * unitMs[unit]!)
+  if (!/^(?:\d{1,10}(?:\.\d+)? *[a-z]+(?: (?=\d))?){1,6}$/i.test(text)) return undefined
+  let total = 0
+  let largerMs = Infinity
+  for (const [, amount, unit = ''] of text.matchAll(/([\d.]+) *([a-z]+)/gi)) {
+    const unitMs = units.find(([names]) => names.test(unit))?.[1]
+    // The units must get smaller. In `1m2d`, the `m` would mean months.
+    if (unitMs === undefined || unitMs >= largerMs) return undefined
+    total += Number(amount) * unitMs
+    largerMs = unitMs
+  }
+  return Math.round(total)
 }
 
 /** Formats a duration, such as `850 ms`, `12.3 s`, `5 min 3 s`, `7 h 12 min` or `3 d 4 h`. */

@@ -1,4 +1,5 @@
 export * from './amounts.ts'
+export * from './config-amounts.ts'
 export * from './durations.ts'
 export * from './sentences.ts'
 export * from './printable.ts'

@@ -4,6 +4,7 @@ import { balanceKeys } from './broker/balance-keys.ts'
 import { delegationTokenKeys } from './broker/delegation-token-keys.ts'
 import { groupKeys } from './broker/group-keys.ts'
 import { ignoredKeys } from './broker/ignored-keys.ts'
+import { linkKeys } from './broker/link-keys.ts'
 import { logKeys } from './broker/log-keys.ts'
 import { networkKeys } from './broker/network-keys.ts'
 import { nodeKeys } from './broker/node-keys.ts'
@@ -26,6 +27,7 @@ export const brokerKeys = {
   ...topicDefaultKeys,
   ...logKeys,
   ...tierKeys,
+  ...linkKeys,
   ...replicationKeys,
   ...balanceKeys,
   ...groupKeys,

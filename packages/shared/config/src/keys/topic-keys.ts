@@ -162,6 +162,12 @@ export const topicKeys = configKeys({
     own: true,
     doc: 'If true, only super.users can write to the topic, add partitions, and delete the topic or its records. ACLs cannot grant these operations to anyone else. The schema registry sets this config on _schemas.'
   }),
+  'gregor.leader.racks': listKey({
+    defaultValue: [],
+    own: true,
+    brokerDefault: 'gregor.leader.racks',
+    doc: 'The sites or racks in which the partitions should have their leaders, best first. Empty = anywhere.'
+  }),
   'index.interval.bytes': intKey({
     defaultValue: 4096,
     min: 0,
@@ -213,6 +219,13 @@ export const topicKeys = configKeys({
     min: 0,
     brokerDefault: 'log.cleaner.min.compaction.lag.ms',
     doc: 'The minimum time that a record stays uncompacted. A segment is not compacted until its newest record is this old.'
+  }),
+  'min.insync.racks': intKey({
+    defaultValue: 1,
+    min: 1,
+    own: true,
+    brokerDefault: 'min.insync.racks',
+    doc: 'How many sites must have an in-sync replica for writes with acks=all. The site is the part of broker.rack before the slash, or the whole rack. With 2, the loss of a site loses no acknowledged record.'
   }),
   'min.insync.replicas': intKey({
     defaultValue: 1,

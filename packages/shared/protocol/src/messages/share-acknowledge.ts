@@ -27,22 +27,35 @@ export interface AcknowledgeTopic {
   readonly partitions: readonly AcknowledgePartition[]
 }
 
-export type AcknowledgeTopicInput = AcknowledgeTopic
+export interface AcknowledgeTopicInput {
+  readonly topicId: string
+  readonly partitions: readonly AcknowledgePartitionInput[]
+}
 
 export interface AcknowledgePartition {
   readonly partitionIndex: number
   readonly acknowledgementBatches: readonly AcknowledgementBatch[]
 }
 
-export type AcknowledgePartitionInput = AcknowledgePartition
+export interface AcknowledgePartitionInput {
+  readonly partitionIndex: number
+  readonly acknowledgementBatches: readonly AcknowledgementBatchInput[]
+}
 
 export interface AcknowledgementBatch {
   readonly firstOffset: number
   readonly lastOffset: number
   readonly acknowledgeTypes: readonly number[]
+  /** v2, tag 10000 */
+  readonly errorText: string | null
 }
 
-export type AcknowledgementBatchInput = AcknowledgementBatch
+export interface AcknowledgementBatchInput {
+  readonly firstOffset: number
+  readonly lastOffset: number
+  readonly acknowledgeTypes: readonly number[]
+  readonly errorText?: string | null | undefined
+}
 
 export interface ShareAcknowledgeResponse {
   readonly throttleTimeMs: number
@@ -172,16 +185,33 @@ export function encodeAcknowledgePartition(writer: Writer, message: AcknowledgeP
   writer.uvarint(0)
 }
 
-export function decodeAcknowledgementBatch(reader: Reader, _version: number): AcknowledgementBatch {
+export function decodeAcknowledgementBatch(reader: Reader, version: number): AcknowledgementBatch {
   const firstOffset = reader.int64()
   const lastOffset = reader.int64()
   const acknowledgeTypes: number[] = []
   for (let left = reader.compactArrayCount(1); left > 0; left--) acknowledgeTypes.push(reader.int8())
-  reader.skipTaggedFields()
-  return { firstOffset, lastOffset, acknowledgeTypes }
+  let errorText: string | null = null
+  for (let left = reader.taggedFieldCount(), tag = -1; left > 0; left--) {
+    tag = reader.tag(tag)
+    const end = reader.taggedFieldEnd()
+    switch (tag) {
+      case 10000: {
+        if (!(version >= 2)) {
+          reader.skipTaggedField(end)
+          break
+        }
+        errorText = reader.compactNullableString()
+        reader.finishTaggedField(end)
+        break
+      }
+      default:
+        reader.skipTaggedField(end)
+    }
+  }
+  return { firstOffset, lastOffset, acknowledgeTypes, errorText }
 }
 
-export function encodeAcknowledgementBatch(writer: Writer, message: AcknowledgementBatchInput, _version: number): void {
+export function encodeAcknowledgementBatch(writer: Writer, message: AcknowledgementBatchInput, version: number): void {
   const firstOffset = message.firstOffset
   writer.int64(firstOffset)
   const lastOffset = message.lastOffset
@@ -189,7 +219,16 @@ export function encodeAcknowledgementBatch(writer: Writer, message: Acknowledgem
   const acknowledgeTypes = message.acknowledgeTypes
   writer.compactArrayCount(acknowledgeTypes.length)
   for (const element of acknowledgeTypes) writer.int8(element)
-  writer.uvarint(0)
+  const errorText = message.errorText ?? null
+  {
+    const hasErrorText = version >= 2 && errorText !== null
+    writer.uvarint((hasErrorText ? 1 : 0))
+    if (hasErrorText) {
+      const start = writer.beginTaggedField(10000)
+      writer.compactNullableString(errorText)
+      writer.finishTaggedField(start)
+    }
+  }
 }
 
 export function decodeShareAcknowledgeResponse(reader: Reader, version: number): ShareAcknowledgeResponse {

@@ -12,7 +12,7 @@ export const magicOf = (buffer: Buffer, at = 0): number => buffer.readInt8(at + 
 export const crcOf = (buffer: Buffer, at = 0): number => buffer.readUInt32BE(at + BATCH.CRC)
 export const attributesOf = (buffer: Buffer, at = 0): number => buffer.readInt16BE(at + BATCH.ATTRIBUTES)
 export const lastOffsetDeltaOf = (buffer: Buffer, at = 0): number => buffer.readInt32BE(at + BATCH.LAST_OFFSET_DELTA)
-export const baseTimestampOf = (buffer: Buffer, at = 0): number => readInt64(buffer, at + BATCH.BASE_TIMESTAMP)
+const baseTimestampOf = (buffer: Buffer, at = 0): number => readInt64(buffer, at + BATCH.BASE_TIMESTAMP)
 export const maxTimestampOf = (buffer: Buffer, at = 0): number => readInt64(buffer, at + BATCH.MAX_TIMESTAMP)
 export const producerIdOf = (buffer: Buffer, at = 0): number => readInt64(buffer, at + BATCH.PRODUCER_ID)
 export const producerEpochOf = (buffer: Buffer, at = 0): number => buffer.readInt16BE(at + BATCH.PRODUCER_EPOCH)

@@ -61,6 +61,12 @@ export function buildRecordBatch({ records, ...options }: NewBatch): Buffer {
   })
 }
 
+/** Builds a batch that occupies one offset but has no records, like those that compaction leaves behind. */
+export function buildEmptyBatch(options: BatchOptions): Buffer {
+  const summary = { count: 0, lastOffsetDelta: 0, baseTimestamp: -1, maxTimestamp: -1 }
+  return putHeader(Buffer.alloc(BATCH_HEADER_BYTES), { ...options, ...summary })
+}
+
 /** Compresses the records and fills in the header. `plain` starts with the space reserved for the header. */
 export function finishBatch(plain: Buffer, batch: BatchOptions & RecordsSummary): Buffer {
   const { compression = CompressionCodec.NONE } = batch
@@ -103,7 +109,7 @@ export function recordBytes({ key, value, headers = [] }: NewRecord, delta: Reco
   let bytes = 1 + varlongBytes(delta.timestamp) + varintBytes(delta.offset) + sizedBytes(key) + sizedBytes(value)
   bytes += varintBytes(headers.length)
   for (const header of headers) {
-    const keyBytes = Buffer.byteLength(header.key)
+    const keyBytes = header.rawKey?.length ?? Buffer.byteLength(header.key)
     bytes += varintBytes(keyBytes) + keyBytes + sizedBytes(header.value)
   }
   return bytes
@@ -125,7 +131,7 @@ export function putRecord(
   at = putBytes(buffer, at, value)
   at = putVarint(buffer, at, headers.length)
   for (const header of headers) {
-    at = putBytes(buffer, at, Buffer.from(header.key))
+    at = putBytes(buffer, at, header.rawKey ?? Buffer.from(header.key))
     at = putBytes(buffer, at, header.value)
   }
   return at

@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer'
 import { isCompressionCodec } from '../compression/codec.ts'
 import { decompress } from '../compression/compression.ts'
 import { ErrorCode } from '../errors.ts'
@@ -91,7 +92,8 @@ function readHeaders(reader: Reader, countMax: number): readonly RecordHeader[] 
   for (let left = count; left > 0; left--) {
     const key = readBytes(reader)
     if (key === null) throw new RangeError('a header key is null')
-    headers.push({ key: key.toString('utf8'), value: readBytes(reader) })
+    const header = { key: key.toString('utf8'), value: readBytes(reader) }
+    headers.push(header.key.includes('\ufffd') && !isUtf8(key) ? { ...header, rawKey: key } : header)
   }
   return headers
 }

@@ -1,6 +1,8 @@
 /** One header of a record. Keys may repeat. */
 export interface RecordHeader {
   readonly key: string
+  /** The stored bytes of a key that is not valid UTF-8. They are written instead of `key` when the record is copied. */
+  readonly rawKey?: Buffer
   readonly value: Buffer | null
 }
 
@@ -16,7 +18,7 @@ export interface KafkaRecord {
 export interface NewRecord {
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null
-  readonly headers?: readonly { readonly key: string; readonly value: Uint8Array | null }[]
+  readonly headers?: readonly (Omit<RecordHeader, 'value'> & { readonly value: Uint8Array | null })[]
   /** Milliseconds since 1970. */
   readonly timestamp: number
   /** The offset relative to the base offset. Defaults to the record's index in the batch. Deltas must be ascending. */

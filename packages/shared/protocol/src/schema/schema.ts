@@ -114,3 +114,6 @@ export const array = (
   element: ScalarType | Struct,
   options: FieldOptions = {}
 ): Field => ({ name, versions, type: { kind: 'array', element }, options })
+
+/** Tagged fields that exist only in Gregor start at this number. Kafka numbers its tags from 0. */
+export const FIRST_OWN_TAG = 10_000

@@ -1,4 +1,4 @@
-import type { Field, FieldType, ScalarType, Struct } from '../../src/schema/schema.ts'
+import { type Field, type FieldType, FIRST_OWN_TAG, type ScalarType, type Struct } from '../../src/schema/schema.ts'
 import { INT64_MAX } from '../../src/wire/int64.ts'
 import { intersect, parseVersions, type VersionRange, type Versions } from '../../src/schema/versions.ts'
 import type { ReferenceField, ReferenceMessage } from './reference.ts'
@@ -29,7 +29,8 @@ const cut = (text: string | undefined, range: VersionRange): string => {
 const reachOf = (text: string, range: VersionRange): VersionRange => intersect(parseVersions(text as Versions), range)!
 
 export function ownFacts(fields: readonly Field[], range: VersionRange): FieldFacts[] {
-  return fields.map(({ name, type, versions, options }) => {
+  const shared = fields.filter(({ options }) => (options.tag ?? 0) < FIRST_OWN_TAG)
+  return shared.map(({ name, type, versions, options }) => {
     const reach = reachOf(versions, range)
     const struct = structOf(type)
     return {

@@ -76,7 +76,7 @@ export const groupKeys = configKeys({
     min: 0,
     max: 10_000,
     own: true,
-    doc: 'The maximum number of groups for which a broker exports lag metrics (gregor_group_lag_records, gregor_group_lag_seconds). Groups with members take priority. 0 = none.'
+    doc: 'The maximum number of groups for which a broker exports lag metrics (gregor_group_lag_*, gregor_group_topic_lag_*). Groups with members take priority. 0 = none.'
   }),
   'group.history.events': intKey({
     defaultValue: 100,

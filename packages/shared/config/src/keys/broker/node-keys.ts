@@ -36,7 +36,7 @@ export const nodeKeys = configKeys({
   'broker.rack': optional(
     stringKey({
       defaultValue: '',
-      doc: 'The rack, zone or host of this broker. Gregor spreads the replicas of a partition across racks. If gregor.processes is above 1, the rack defaults to the advertised host.'
+      doc: 'The rack, zone or host of this broker. Gregor spreads the replicas of a partition across racks, and first across sites if the value has the form site/zone. If gregor.processes is above 1, the rack defaults to the advertised host.'
     })
   ),
   listeners: listKey({

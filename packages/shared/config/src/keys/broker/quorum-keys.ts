@@ -26,6 +26,12 @@ export const quorumKeys = configKeys({
     ignored: true,
     doc: 'Accepted for compatibility, without effect: requests to the active controller use request.timeout.ms.'
   }),
+  'gregor.quorum.relay.observers.min': intKey({
+    defaultValue: 6,
+    min: 1,
+    own: true,
+    doc: 'If the cluster has at least this many nodes that are not voters, all voters share the work of sending metadata to them. Otherwise, only the active controller sends it. Sharing requires gregor.version 4.'
+  }),
   'broker.heartbeat.interval.ms': intKey({
     defaultValue: 2000,
     min: 1,
@@ -49,7 +55,7 @@ export const quorumKeys = configKeys({
   'metadata.log.max.record.bytes.between.snapshots': longKey({
     defaultValue: 20_971_520,
     min: 1,
-    doc: 'How many bytes of metadata records are written between snapshots.'
+    doc: 'The maximum number of bytes of metadata records between snapshots. Each node takes its snapshot up to a quarter earlier, so that the nodes do not all take one at the same time.'
   }),
   'metadata.log.max.snapshot.interval.ms': longKey({
     defaultValue: 3_600_000,

@@ -1,4 +1,4 @@
-import { booleanKey, configKeys, intKey, longKey, optional, stringKey, LONG_MAX } from '../../config-key.ts'
+import { booleanKey, configKeys, intKey, listKey, longKey, optional, stringKey, LONG_MAX } from '../../config-key.ts'
 
 /** Kafka's replica selector, which directs consumers to a replica in their own rack. */
 export const rackAwareSelector = 'org.apache.kafka.common.replica.RackAwareReplicaSelector'
@@ -9,6 +9,19 @@ export const replicationKeys = configKeys({
     min: 1,
     dynamic: true,
     doc: 'The default for the topic config min.insync.replicas.'
+  }),
+  'min.insync.racks': intKey({
+    defaultValue: 1,
+    min: 1,
+    dynamic: true,
+    own: true,
+    doc: "The default for the topic config min.insync.racks, including internal topics. If it is set in server.properties, all brokers use the value in the active controller's file."
+  }),
+  'gregor.leader.racks': listKey({
+    defaultValue: [],
+    dynamic: true,
+    own: true,
+    doc: 'The default for the topic config gregor.leader.racks. It also applies to the coordinators and to the active controller.'
   }),
   'unclean.leader.election.enable': booleanKey({
     defaultValue: false,
@@ -58,7 +71,7 @@ export const replicationKeys = configKeys({
     stringKey({
       defaultValue: '',
       allowed: ['', rackAwareSelector],
-      doc: 'Selects the replica that consumers read from (KIP-392). By default, a consumer reads from the leader. With RackAwareReplicaSelector, it reads from an in-sync replica in its client.rack. Set this key and broker.rack on all brokers. With any other class, the broker logs a warning and consumers read from the leader.'
+      doc: 'Selects the replica that consumers read from (KIP-392). By default, a consumer reads from the leader. With RackAwareReplicaSelector, it reads from an in-sync replica in its client.rack, or else in the same site. Set this key and broker.rack on all brokers. With any other class, the broker logs a warning and consumers read from the leader.'
     })
   ),
   'max.incremental.fetch.session.cache.slots': intKey({

@@ -52,10 +52,9 @@ export const shareKeys = configKeys({
     doc: lowerLimit('record.lock.duration.ms')
   }),
   'group.share.max.record.lock.duration.ms': intKey({
-    defaultValue: 60_000,
+    defaultValue: 86_400_000,
     min: 30_000,
-    max: 3_600_000,
-    doc: upperLimit('record.lock.duration.ms')
+    doc: `${upperLimit('record.lock.duration.ms')} Kafka's default is 60000.`
   }),
   'group.share.delivery.count.limit': intKey({
     defaultValue: 5,
@@ -64,16 +63,17 @@ export const shareKeys = configKeys({
     doc: 'The maximum number of times that a share group delivers a record.'
   }),
   'group.share.min.delivery.count.limit': intKey({
-    defaultValue: 2,
-    min: 2,
+    defaultValue: 1,
+    min: 1,
     max: 5,
-    doc: lowerLimit('delivery.count.limit')
+    doc: `${lowerLimit('delivery.count.limit')} Kafka's default is 2.`
   }),
   'group.share.max.delivery.count.limit': intKey({
-    defaultValue: 10,
+    defaultValue: 10_000,
     min: 5,
-    max: 25,
-    doc: upperLimit('delivery.count.limit')
+    // Delivery counts are stored and sent as 16-bit integers.
+    max: 32_767,
+    doc: `${upperLimit('delivery.count.limit')} Kafka's default is 10.`
   }),
   'group.share.partition.max.record.locks': intKey({
     defaultValue: 2000,

@@ -1,4 +1,4 @@
-import { api, array, bool, int16, int32, int64, nested, string, struct, uuid } from '../schema.ts'
+import { api, array, bool, FIRST_OWN_TAG, int16, int32, int64, nested, string, struct, uuid } from '../schema.ts'
 
 /** Accepts, releases, rejects or renews records that a share group has acquired (KIP-932). */
 export const shareAcknowledge = api({
@@ -27,7 +27,9 @@ export const shareAcknowledge = api({
               struct('AcknowledgementBatch', [
                 int64('firstOffset', '0+'),
                 int64('lastOffset', '0+'),
-                array('acknowledgeTypes', '0+', 'int8')
+                array('acknowledgeTypes', '0+', 'int8'),
+                // Why the worker released or rejected the records. Kafka does not have this field, and skips it.
+                string('errorText', '2+', { nullable: '2+', tag: FIRST_OWN_TAG, default: null, ignorable: true })
               ])
             )
           ])

@@ -1,0 +1,9 @@
+import { configKeys, listKey } from '../../config-key.ts'
+
+export const linkKeys = configKeys({
+  'gregor.link.clients': listKey({
+    defaultValue: [],
+    own: true,
+    doc: 'The client files with which links log in to their sources, as NAME=PATH. A link stores only the name, and reads the file when it connects. Set this key on all brokers.'
+  })
+})

@@ -1,0 +1,10 @@
+/**
+ * Returns the name of a queue's redrive group, which is a share group with no members. The group's start offsets track
+ * which of the queue's dead letters have been resent. A consumer group would not work here, because its offsets expire.
+ * The same dead letters would then be resent a second time.
+ *
+ * During a redrive, the group also has checkpoints in the queue's topics. A removed checkpoint leaves a partition
+ * without a start offset, which must not count as lag.
+ */
+export const redriveGroupOf = (group: string): string => `${group}.redrive`
+export const isRedriveGroup = (group: string): boolean => group.endsWith(redriveGroupOf(''))
