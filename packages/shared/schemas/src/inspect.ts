@@ -10,7 +10,7 @@ export function inspectSchema(source: SchemaSource, options: InspectOptions = {}
   const language = languages[source.type]
   const fingerprint = (content: string) => createHash('sha256').update(source.type).update(content).digest('base64url')
   return attempt(() => {
-    const description = language.describe(language.parse(source, !options.stored), options.normalize ?? false)
+    const description = language.describe(language.parse(source, !options.stored), options)
     const budget = characters()
     for (const text of [description.text, description.content, ...(description.messageNames?.values() ?? [])])
       budget.spend(text.length)
@@ -18,6 +18,7 @@ export function inspectSchema(source: SchemaSource, options: InspectOptions = {}
       text: description.text,
       fingerprint: fingerprint(description.content),
       resolvedFingerprint: fingerprint(description.resolvedContent ?? description.content),
+      compiled: description.compiled,
       recordName: description.recordName,
       messageNames: description.messageNames ?? new Map()
     }

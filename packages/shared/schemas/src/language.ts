@@ -1,5 +1,14 @@
 import type { Budget } from './refusal.ts'
-import type { CompatibilityPolicy, DecodeOptions, EncodeOptions, Payload, SchemaFormat, SchemaSource } from './types.ts'
+import type {
+  CompatibilityPolicy,
+  CompiledForm,
+  DecodeOptions,
+  EncodeOptions,
+  InspectOptions,
+  Payload,
+  SchemaFormat,
+  SchemaSource
+} from './types.ts'
 
 /** The output size is limited, because a few bytes of payload can expand to an arbitrary amount of JSON. */
 export const JSON_LENGTH_MAX = 16 << 20
@@ -9,7 +18,7 @@ export const TOO_MUCH_JSON = 'The data is larger than 16 MiB as JSON.'
 export interface Language<Schema> {
   /** Unless `strict` is set, a schema is rejected only if it cannot be parsed. */
   parse(source: SchemaSource, strict: boolean): Schema
-  describe(schema: Schema, normalize: boolean): Description
+  describe(schema: Schema, options: InspectOptions): Description
   /** Returns undefined if the language does not support the format. */
   format?(schema: Schema, format: SchemaFormat): string | undefined
   /** Returns the reasons why `reader` cannot read some of the data that `writer` allows. */
@@ -22,6 +31,7 @@ interface Description {
   /** A canonical string. Two schemas with the same content have the same string. */
   readonly content: string
   readonly resolvedContent?: string
+  readonly compiled?: CompiledForm
   readonly recordName: string | undefined
   readonly messageNames?: ReadonlyMap<string, string>
 }

@@ -1,5 +1,5 @@
 import { err, ok } from '@gregor/base'
-import { parseJson } from './json/parse.ts'
+import { parseJson, withoutComments } from './json/parse.ts'
 import type { Json } from './json/value.ts'
 import type { Outcome, SchemaFault } from './types.ts'
 
@@ -27,6 +27,10 @@ export function payloadMismatch(message: string): never {
   throw new Refusal('payload', message)
 }
 
+export function limitExceeded(message: string): never {
+  throw new Refusal('limit', message)
+}
+
 export function attempt<Value>(work: () => Value): Outcome<Value> {
   try {
     return ok(work())
@@ -49,13 +53,16 @@ export function refusing<Value>(kind: SchemaFault['kind'], subject: string, work
   }
 }
 
-export function schemaJson(text: string): Json {
-  const parsed = parseJson(text)
+/** Some editors start a file with a byte order mark. RFC 8259 allows a parser to ignore the mark. */
+const unmarked = (text: string): string => (text.startsWith('\ufeff') ? text.slice(1) : text)
+
+export function schemaJson(text: string, { hasComments = false } = {}): Json {
+  const parsed = parseJson(hasComments ? withoutComments(unmarked(text)) : unmarked(text))
   return parsed.ok ? parsed.value : invalid(`The schema is not JSON: ${parsed.error}.`)
 }
 
 export function payloadJson(text: string): Json {
-  const parsed = parseJson(text)
+  const parsed = parseJson(unmarked(text))
   return parsed.ok ? parsed.value : payloadMismatch(`The data is not JSON: ${parsed.error}.`)
 }
 
@@ -71,6 +78,6 @@ export class Budget {
 
   spend(steps = 1): void {
     this.#left -= steps
-    if (this.#left < 0) throw new Refusal('limit', this.#message)
+    if (this.#left < 0) limitExceeded(this.#message)
   }
 }

@@ -41,6 +41,8 @@ export type Outcome<Value> = Result<Value, SchemaFault>
 
 export interface InspectOptions {
   readonly normalize?: boolean
+  /** True if the sender does not count Protobuf map entries in its message indexes. It is ignored for a descriptor. */
+  readonly skipsMapEntries?: boolean
   /** True if a registry has already accepted the schema. Such a schema is rejected only if it cannot be parsed. */
   readonly stored?: boolean
 }
@@ -52,10 +54,30 @@ export interface SchemaFacts {
   readonly fingerprint: string
   /** For Avro, the fingerprint with references inlined. Otherwise the same as `fingerprint`. */
   readonly resolvedFingerprint: string
+  /** Protobuf only: identifies the schema across its source text and the forms that protoc compiles it to. */
+  readonly compiled?: CompiledForm | undefined
   /** The full name of the type (Avro), the full name of the first message (Protobuf), or the title (JSON Schema). */
   readonly recordName: string | undefined
   /** Protobuf only: the full name of each message, keyed by its dot-separated indexes (`0`, `1.0`). */
   readonly messageNames: ReadonlyMap<string, string>
+}
+
+export interface CompiledForm {
+  /** Ignores how maps, options, defaults and type names are spelled. */
+  readonly fingerprint: string
+  /**
+   * The fingerprints of what serializers send. The first omits options with source retention, which protoc removes. The
+   * last also omits the options from `import option` files, which cannot be decoded without references.
+   */
+  readonly reduced: readonly string[]
+  /** For a descriptor, the fingerprint without `export`, `local` and `import option`, which earlier releases dropped. */
+  readonly legacy: string | undefined
+  /** Whether all type names are fully qualified. Otherwise the schema is not the output of a compiler. */
+  readonly isQualified: boolean
+  /** Equal for two forms of a schema if message indexes have the same meaning in both. */
+  readonly indexLayout: string
+  /** The `import option` files that have no reference. */
+  readonly missingImports: readonly string[]
 }
 
 export interface CompatibilityQuestion {

@@ -18,7 +18,7 @@ import { branchOrder, isAmbiguousWith, namedBranch } from './branches.ts'
 import { decimalBytes, decimalOf } from './decimal.ts'
 import { type AvroType, DEPTH_MAX, nameOf, type RecordType, type UnionType } from './model.ts'
 
-const NOT_FINITE: readonly Json[] = ['NaN', 'Infinity', '-Infinity']
+export const NOT_FINITE: readonly Json[] = ['NaN', 'Infinity', '-Infinity']
 const TOO_MANY_STEPS = 'The data is too large once defaults are filled in, or matches too many union branches.'
 
 /** Unions cause many mismatches, so a mismatch is not thrown and its message is formatted lazily. */
@@ -47,11 +47,6 @@ export function plainBranchOf(type: UnionType, json: Json): AvroType | undefined
   if (namedBranch(type, json) !== undefined) return undefined
   const branch = attempt(() => new Encoder().union(type, json, 0))
   return branch.ok && 'kind' in branch.value ? branch.value : undefined
-}
-
-export function fitsAsDefault(type: AvroType, json: Json): boolean {
-  const first = type.kind === 'union' ? type.branches[0] : type
-  return first !== undefined && new Encoder().default(first, json, 0) === undefined
 }
 
 class Encoder {
@@ -109,7 +104,12 @@ class Encoder {
       else if (field.default === undefined) return { path: [field.name], reason: () => 'is missing and has no default' }
       const mismatch =
         given === undefined ? this.default(field.type, field.default!, depth) : this.value(field.type, given, depth)
-      if (mismatch !== undefined) return below(field.name, mismatch)
+      if (mismatch === undefined) continue
+      if (given !== undefined || this.#inDefault) return below(field.name, mismatch)
+      return below(
+        field.name,
+        specific(() => `is missing, and its default ${mismatch.reason()}`)
+      )
     }
     if (used === json.size || this.#inDefault) return undefined
     const names = new Set(type.fields.map(({ name }) => name))
@@ -165,6 +165,13 @@ class Encoder {
       if (exactFloat(kind, json.text) === undefined) return specific(() => whyNotExact(kind, json.text))
     }
     if (!this.#inDefault && kind === 'string' && typeof json === 'string' && !isUnicode(json)) return notUnicode
+    if (this.#inDefault && typeof json === 'string' && (kind === 'bytes' || kind === 'fixed')) {
+      // Java replaces characters that are not bytes, and pads or truncates the default of a fixed type.
+      const bytes = Buffer.from(json.replaceAll(/[^\0-\xff]/gu, '?'), 'latin1')
+      if (type.kind === 'fixed') this.#budget.spend(type.size)
+      this.output[kind](type.kind === 'fixed' ? Buffer.concat([bytes], type.size) : bytes)
+      return undefined
+    }
     return writeSimple(this.output, type, json) ? undefined : wrongType(type, json)
   }
 }
@@ -195,7 +202,7 @@ function writeSimple(output: ByteWriter, type: AvroType, json: Json): boolean {
   return true
 }
 
-function fitsBits(bits: number, json: Json): boolean {
+export function fitsBits(bits: number, json: Json): boolean {
   const integer = integerOf(json)
   return integer !== undefined && BigInt.asIntN(bits, integer) === integer
 }

@@ -9,7 +9,7 @@ import { printAvro } from './print.ts'
 
 export const avro: Language<AvroSchema> = {
   parse: parseAvro,
-  describe: (schema, normalize) => ({
+  describe: (schema, { normalize = false }) => ({
     text: printAvro(schema, { normalize }),
     content: printAvro(schema, { normalize: true }),
     resolvedContent: printAvro(schema, { normalize: true, resolve: true }),

@@ -1,8 +1,9 @@
 import { excerpt } from '../json/print.ts'
+import { isJsonArray, isJsonObject, type Json, JsonNumber } from '../json/value.ts'
 import { firstRepeated } from '../lists.ts'
-import { invalid } from '../refusal.ts'
-import { fitsAsDefault } from './encode.ts'
-import { type EnumType, type Field, type NamedType, nameOf, primitives } from './model.ts'
+import { Budget, invalid } from '../refusal.ts'
+import { fitsBits, NOT_FINITE } from './encode.ts'
+import { type AvroType, DEPTH_MAX, type EnumType, type Field, type NamedType, nameOf, primitives } from './model.ts'
 
 /** The specification allows only ASCII, but the Java parser accepts any letter. */
 const NAME = /^[\p{L}_][\p{L}\p{Nd}_]*$/u
@@ -36,10 +37,47 @@ function validateEnum(type: EnumType): void {
 function validateField(field: Field, path: string): void {
   validateName(field.name)
   if (!ORDERS.includes(field.order)) invalid(`The order of the field ${path} must be one of ${ORDERS.join(', ')}.`)
-  if (field.default === undefined || fitsAsDefault(field.type, field.default)) return
+  if (field.default === undefined || isValidDefault(field.type, field.default)) return
   const expected =
     field.type.kind === 'union'
-      ? 'the first type of its union. Put the type of the default first'
+      ? `any type of its union (${field.type.branches.map(nameOf).join(', ')})`
       : `its type ${nameOf(field.type)}`
   invalid(`The default ${excerpt(field.default)} of the field ${path} does not match ${expected}.`)
+}
+
+/** Follows Java's `Schema.isValidDefault` in Avro 1.12, which accepts any string for bytes, fixed and enum types. */
+function isValidDefault(root: AvroType, value: Json): boolean {
+  const budget = new Budget(1_000_000, 'A default value is too large once the defaults of its fields are filled in.')
+  const fits = (type: AvroType, json: Json | undefined, depth: number): boolean => {
+    budget.spend()
+    if (json === undefined || depth > DEPTH_MAX) return false
+    switch (type.kind) {
+      case 'union':
+        return type.branches.some((branch) => fits(branch, json, depth))
+      case 'record':
+        return (
+          isJsonObject(json) &&
+          type.fields.every((field) =>
+            fits(field.type, json.has(field.name) ? json.get(field.name) : field.default, depth + 1)
+          )
+        )
+      case 'array':
+        return isJsonArray(json) && json.every((item) => fits(type.element, item, depth + 1))
+      case 'map':
+        return isJsonObject(json) && [...json.values()].every((item) => fits(type.element, item, depth + 1))
+      case 'int':
+      case 'long':
+        return json instanceof JsonNumber && !/[.e]/i.test(json.text) && fitsBits(type.kind === 'int' ? 32 : 64, json)
+      case 'float':
+      case 'double':
+        return json instanceof JsonNumber || (type === root && NOT_FINITE.includes(json))
+      case 'boolean':
+        return typeof json === 'boolean'
+      case 'null':
+        return json === null
+      default:
+        return typeof json === 'string'
+    }
+  }
+  return fits(root, value, 0)
 }

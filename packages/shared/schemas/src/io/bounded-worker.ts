@@ -15,8 +15,8 @@ export interface WorkerLimits {
   readonly heapMb: number
 }
 
-const BUSY: SchemaFault = { kind: 'busy', message: 'The broker is busy with other requests. Try again.' }
-const CLOSED: SchemaFault = { kind: 'busy', message: 'The broker is shutting down. Try another broker.' }
+export const BUSY: SchemaFault = { kind: 'busy', message: 'The broker is busy with other requests. Try again.' }
+export const CLOSED: SchemaFault = { kind: 'busy', message: 'The broker is shutting down. Try another broker.' }
 
 /**
  * Runs one task at a time in a child process whose entry file calls `serveTasks`. If a task exceeds the time or memory
@@ -39,15 +39,27 @@ export class BoundedWorker<Task extends Serializable> {
     this.#limits = limits
   }
 
-  /** Rejects only if the worker itself fails. Problems with the task are returned in the outcome. */
-  ask<Output>(task: Task): Promise<Outcome<Output>> {
+  get isStarted(): boolean {
+    return this.#worker !== undefined
+  }
+
+  /**
+   * Rejects only if the worker itself fails. Problems with the task are returned in the outcome. `onStart` is called
+   * when the process is ready and receives the task.
+   */
+  ask<Output>(task: Task, onStart?: () => void): Promise<Outcome<Output>> {
     const latest = performance.now() + this.#limits.waitMs
     const response = this.#last.then(() => {
       if (this.#closed) return err(CLOSED)
-      return performance.now() > latest ? err(BUSY) : this.#run<Output>(task)
+      return performance.now() > latest ? err(BUSY) : this.#run<Output>(task, onStart)
     })
     this.#last = response.catch(() => undefined)
     return response
+  }
+
+  /** Ends the running task, which then fails as `busy`. */
+  interrupt(): void {
+    this.#current?.abort(BUSY)
   }
 
   async close(): Promise<void> {
@@ -57,7 +69,7 @@ export class BoundedWorker<Task extends Serializable> {
     await this.#end()
   }
 
-  async #run<Output>(task: Task): Promise<Outcome<Output>> {
+  async #run<Output>(task: Task, onStart?: () => void): Promise<Outcome<Output>> {
     const { deadlineMs, idleMs } = this.#limits
     const current = (this.#current = new AbortController())
     const { signal } = current
@@ -66,6 +78,7 @@ export class BoundedWorker<Task extends Serializable> {
     try {
       const worker = this.#worker ?? (await this.#start(signal))
       deadline = setTimeout(() => current.abort(tooCostly(`${deadlineMs / 1000} s`)), deadlineMs)
+      onStart?.()
       // If sending fails, the worker has exited, and the exit handler reports why.
       worker.send(task, () => undefined)
       const [reply] = (await once(worker, 'message', { signal })) as [Reply]

@@ -1,10 +1,10 @@
 import type { Finding } from '../language.ts'
 import type { Shape } from './model.ts'
-import { allowsNothing, stricter, type Walk, type Written } from './written.ts'
+import { allowsNothing, stricter, type Walk, withAlternatives, type Written } from './written.ts'
 
 export function readArray(reader: Shape, written: Written, walk: Walk): Finding[] {
   if (!written.kinds.includes('array')) return []
-  const findings = readItems(reader, written, walk)
+  const findings = [...readItems(reader, written, walk), ...readUnusedItems(reader, written, walk)]
   if (reader.uniqueItems && !written.shapes.some(({ uniqueItems }) => uniqueItems)) {
     findings.push(stricter('UNIQUE_ITEMS_ADDED', reader, 'requires unique items', walk))
   }
@@ -15,13 +15,16 @@ export function readArray(reader: Shape, written: Written, walk: Walk): Finding[
 }
 
 function readItems(reader: Shape, { shapes }: Written, walk: Walk): Finding[] {
-  const itemAt = (shape: Shape, index: number) => shape.prefixItems?.[index] ?? shape.items
   // One index beyond the end of the longest tuple is also checked. It stands in for all later indexes.
-  const last = [reader, ...shapes].reduce((longest, shape) => Math.max(longest, shape.prefixItems?.length ?? 0), 0)
+  const last = withAlternatives([reader, ...shapes]).reduce(
+    (longest, shape) => Math.max(longest, shape.prefixItems?.length ?? 0),
+    0
+  )
   const findings: Finding[] = []
   for (let index = 0; index <= last; index++) {
     const item = itemAt(reader, index)
-    if (item === undefined || shapes.some(({ maxItems }) => maxItems !== undefined && maxItems.value <= index)) break
+    if (shapes.some(({ maxItems }) => maxItems !== undefined && maxItems.value <= index)) break
+    if (item === undefined) continue
     const found = walk.read(
       item,
       shapes.map((shape) => itemAt(shape, index))
@@ -32,6 +35,20 @@ function readItems(reader: Shape, { shapes }: Written, walk: Walk): Finding[] {
     findings.push(...found)
   }
   return findings
+}
+
+/** `unevaluatedItems` applies at an index if no subschema can evaluate the item at that index. */
+function itemAt(shape: Shape, index: number): Shape | undefined {
+  const declaredIn = ({ prefixItems, items }: Shape) => prefixItems?.[index] ?? items
+  if (shape.unevaluatedItems === undefined) return declaredIn(shape)
+  const mayEvaluate = (part: Shape) => declaredIn(part) ?? part.contains ?? (part !== shape && part.unevaluatedItems)
+  return withAlternatives([shape]).some(mayEvaluate) ? declaredIn(shape) : shape.unevaluatedItems
+}
+
+/** Confluent's registry compares `additionalItems` even if the keyword has no effect. */
+function readUnusedItems({ unusedItems }: Shape, { shapes }: Written, walk: Walk): readonly Finding[] {
+  const given = shapes.flatMap((shape) => shape.unusedItems ?? [])
+  return unusedItems === undefined || given.length === 0 ? [] : walk.read(unusedItems, given)
 }
 
 function containsEnough(reader: Shape, writer: Shape, walk: Walk): boolean {

@@ -26,14 +26,16 @@ export class Documents {
   readonly #byName = new Map<string, Located>()
   readonly #byAddress = new Map<string, Located>()
   readonly #scopes = new Map<Json, Scope>()
+  readonly #root: Located
 
   constructor(root: Json, references: readonly ResolvedReference[]) {
+    this.#root = { json: root, path: '#' }
     for (const { name, text } of references) {
       const document = { json: refusing('schema', `In reference ${name}`, () => schemaJson(text)), path: `${name}#` }
       this.#byName.set(name, document)
       this.#add(document, addressOf(name, BASE))
     }
-    this.#add({ json: root, path: '#' }, BASE)
+    this.#add(this.#root, BASE)
   }
 
   /** Returns the draft of a schema: 4, 6, 7, 2019 or 2020. */
@@ -48,6 +50,19 @@ export class Documents {
     if (resource === undefined) return this.#byName.get(ref)
     const anchored = this.#byAddress.get(`${this.#scopes.get(resource.json)?.base}#${fragment}`)
     return fragment === '' || fragment.startsWith('/') ? (follow(resource, fragment) ?? anchored) : anchored
+  }
+
+  /**
+   * A `$dynamicRef` or `$recursiveRef` leads to the outermost schema that has the same anchor as its initial target.
+   * Only the root schema is considered, because the other enclosing schemas depend on the value being validated.
+   */
+  dynamicTarget(initial: Located, ref: string): Located {
+    const anchor = ref.split('#')[1] ?? ''
+    const hasAnchor = ({ json }: Located): boolean =>
+      isJsonObject(json) &&
+      (anchor === '' ? json.get('$recursiveAnchor') === true : json.get('$dynamicAnchor') === anchor)
+    const outermost = isJsonObject(this.#root.json) ? this.resolve(`#${anchor}`, this.#root.json) : undefined
+    return outermost !== undefined && hasAnchor(initial) && hasAnchor(outermost) ? outermost : initial
   }
 
   #resource(name: string, base: string): Located | undefined {

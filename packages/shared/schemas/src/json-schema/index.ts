@@ -1,16 +1,16 @@
 import { isUtf8 } from 'node:buffer'
 import { printJson } from '../json/print.ts'
-import { isJsonObject, type Json, sortKeys } from '../json/value.ts'
+import { isJsonObject, sortKeys } from '../json/value.ts'
 import type { Language } from '../language.ts'
 import { payloadMismatch, payloadJson } from '../refusal.ts'
 import { canReadJson } from './can-read.ts'
 import type { JsonSchema } from './model.ts'
 import { parseJsonSchema } from './parse.ts'
-import { compileValidator } from './validator.ts'
+import { Validator } from './validation/validator.ts'
 
 export const jsonSchema: Language<JsonSchema> = {
   parse: parseJsonSchema,
-  describe({ json }, normalize) {
+  describe({ json }, { normalize = false }) {
     const content = printJson(sortKeys(json))
     const title = isJsonObject(json) ? json.get('title') : undefined
     return {
@@ -21,7 +21,7 @@ export const jsonSchema: Language<JsonSchema> = {
   },
   canRead: canReadJson,
   codec({ root }) {
-    let validate: ((json: Json) => void) | undefined
+    let validator: Validator | undefined
     return {
       // Stored data is returned without validation. Deserializers do the same by default.
       decode: ({ bytes }) =>
@@ -31,8 +31,8 @@ export const jsonSchema: Language<JsonSchema> = {
       reencode: (text) => ({ bytes: Buffer.from(text) }),
       encode(text) {
         const json = payloadJson(text)
-        validate ??= compileValidator(root)
-        validate(json)
+        validator ??= new Validator(root)
+        validator.validate(json)
         return { bytes: new TextEncoder().encode(printJson(json)) }
       }
     }

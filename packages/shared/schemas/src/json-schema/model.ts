@@ -1,5 +1,4 @@
-import { printJson } from '../json/print.ts'
-import { isJsonArray, isJsonObject, type Json, JsonNumber, sortKeys } from '../json/value.ts'
+import { isJsonArray, isJsonObject, type Json, JsonNumber } from '../json/value.ts'
 
 /** Each value has exactly one kind, so `number` excludes integers. */
 export const kinds = ['null', 'boolean', 'integer', 'number', 'string', 'array', 'object'] as const
@@ -41,8 +40,12 @@ export interface Shape extends Partial<Record<LimitKeyword, JsonNumber>>, Partia
   values?: ReadonlyMap<string, Json>
   hasDefault?: boolean
   pattern?: string
+  /** The draft decides whether values are checked against the format. */
+  format?: { readonly name: string; readonly draft: number }
   prefixItems?: readonly Shape[]
   items?: Shape
+  /** An `additionalItems` schema that has no effect on values, because `items` is not a list. */
+  unusedItems?: Shape
   uniqueItems?: boolean
   properties?: ReadonlyMap<string, Shape>
   patternProperties?: ReadonlyMap<string, Shape>
@@ -61,27 +64,21 @@ export interface JsonSchema {
 
 export function kindOf(json: Json): Kind {
   if (json === null) return 'null'
-  if (json instanceof JsonNumber) return Number.isInteger(json.value) ? 'integer' : 'number'
+  if (json instanceof JsonNumber) return !/[.e]/i.test(json.text) || json.exact.exponent >= 0 ? 'integer' : 'number'
   if (typeof json === 'object') return isJsonObject(json) ? 'object' : 'array'
   return typeof json === 'string' ? 'string' : 'boolean'
 }
 
 /** Returns a key that is the same for equal values, such as `1` and `1.0`. */
 export function valueKey(json: Json): string {
-  if (json instanceof JsonNumber && Math.abs(json.value) <= Number.MAX_SAFE_INTEGER) return String(json.value)
-  return isJsonArray(json) ? `[${json.map(valueKey).join()}]` : printJson(sortKeys(json))
-}
-
-/** Returns undefined for unsupported syntax. Some patterns need the Unicode flag, and others are invalid with it. */
-export function compileRegExp(pattern: string): RegExp | undefined {
-  for (const flags of ['u', '']) {
-    try {
-      return new RegExp(pattern, flags)
-    } catch {
-      continue
-    }
+  if (json instanceof JsonNumber) {
+    const { isNegative, digits, exponent } = json.exact
+    return digits === '' ? '0' : `${isNegative ? '-' : ''}${digits}e${exponent}`
   }
-  return undefined
+  if (isJsonArray(json)) return `[${json.map(valueKey).join()}]`
+  if (!isJsonObject(json)) return JSON.stringify(json)
+  const members = Array.from(json, ([name, value]) => `${JSON.stringify(name)}:${valueKey(value)}`)
+  return `{${members.sort().join()}}`
 }
 
 export const typeNames = (kinds: readonly Kind[]): Kind[] =>

@@ -1,6 +1,7 @@
 import type { Finding } from '../language.ts'
-import { compileRegExp, type Shape, valueKey } from './model.ts'
-import { allowsNothing, flatten, stricter, type Walk, type Written } from './written.ts'
+import { type Shape, valueKey } from './model.ts'
+import { matcherOf } from './patterns/pattern.ts'
+import { allowsNothing, flatten, stricter, type Walk, withAlternatives, type Written, writtenBy } from './written.ts'
 
 const OR_LENIENT = `or set "compatibilityPolicy": "LENIENT" in the subject's config.`
 const A_STRING: Shape = { path: '', kinds: ['string'] }
@@ -93,7 +94,14 @@ function readNames(reader: Shape, writers: readonly Shape[], walk: Walk): readon
 function readDependents(reader: Shape, writers: readonly Shape[], walk: Walk): Finding[] {
   return [...(reader.dependentSchemas ?? [])].flatMap(([name, dependent]) => {
     if (writtenProperty(writers, name).some(allowsNothing)) return []
-    return walk.read(dependent, [AN_OBJECT, ...writers, ...writers.map((writer) => writer.dependentSchemas?.get(name))])
+    const given = writers.map((writer) => writer.dependentSchemas?.get(name))
+    // A dependent schema for another type never matches the object, but Confluent's registry still compares such
+    // schemas with each other.
+    const neverMatches = (shapes: (Shape | undefined)[]) => !writtenBy(flatten(shapes)).kinds.includes('object')
+    return walk.read(
+      dependent,
+      neverMatches(given) && neverMatches([dependent]) ? given : [AN_OBJECT, ...writers, ...given]
+    )
   })
 }
 
@@ -115,26 +123,6 @@ export function readUnevaluated(reader: Shape, { shapes, kinds }: Written, walk:
   return [...readDeclared(whole, shapes, walk), ...readUndeclared(whole, shapes, walk)]
 }
 
-/** Returns all shapes that may apply to the same value as the given shapes. */
-function withAlternatives(shapes: readonly Shape[]): Shape[] {
-  const all = new Set(shapes)
-  for (const shape of all) {
-    const { ref, allOf = [], choice, dependentSchemas } = shape
-    for (const part of [
-      ref,
-      shape.if,
-      shape.then,
-      shape.else,
-      ...allOf,
-      ...(choice?.branches ?? []),
-      ...(dependentSchemas?.values() ?? [])
-    ]) {
-      if (part !== undefined) all.add(part)
-    }
-  }
-  return [...all]
-}
-
 const declares = (shape: Shape, name: string): boolean => shape.properties?.has(name) ?? false
 
 const declaredNames = (shapes: readonly Shape[]): string[] => [
@@ -143,7 +131,7 @@ const declaredNames = (shapes: readonly Shape[]): string[] => [
 
 function shapesOfProperty({ properties, patternProperties, additionalProperties }: Shape, name: string): Shape[] {
   const shapes = properties?.has(name) ? [properties.get(name)!] : []
-  for (const [pattern, shape] of patternProperties ?? []) if (compileRegExp(pattern)?.test(name)) shapes.push(shape)
+  for (const [pattern, shape] of patternProperties ?? []) if (matcherOf(pattern)?.(name)) shapes.push(shape)
   return shapes.length === 0 && additionalProperties !== undefined ? [additionalProperties] : shapes
 }
 

@@ -12,11 +12,15 @@ type Form<Value extends Json> = readonly [description: string, test: (json: Json
 
 const isText = (json: Json): json is string => typeof json === 'string'
 const isNumber = (json: Json): json is JsonNumber => json instanceof JsonNumber
+const isSchema = (json: Json | undefined): boolean => typeof json === 'boolean' || isJsonObject(json)
 const isKind = (json: Json): boolean => kinds.some((kind) => kind === json)
 const TEXT: Form<string> = ['a string', isText]
 const FLAG: Form<boolean> = ['true or false', (json) => typeof json === 'boolean']
 const NUMBER: Form<JsonNumber> = ['a number', isNumber]
-const POSITIVE: Form<JsonNumber> = ['a number above 0', (json): json is JsonNumber => isNumber(json) && json.value > 0]
+const POSITIVE: Form<JsonNumber> = [
+  'a number above 0',
+  (json): json is JsonNumber => isNumber(json) && json.exact.digits !== '' && !json.exact.isNegative
+]
 const COUNT: Form<JsonNumber> = [
   'a non-negative integer',
   (json): json is JsonNumber => isNumber(json) && Number.isInteger(json.value) && json.value >= 0
@@ -91,7 +95,7 @@ class Parser {
       this.#get(json, '$ref', TEXT) ?? this.#get(json, '$dynamicRef', TEXT) ?? this.#get(json, '$recursiveRef', TEXT)
     if (ref === undefined) return undefined
     const target = this.#documents.resolve(ref, json)
-    if (target !== undefined) return this.#shape(target)
+    if (target !== undefined) return this.#shape(json.has('$ref') ? target : this.#documents.dynamicTarget(target, ref))
     if (META_SCHEMA.test(ref)) return undefined
     const advice = ref.startsWith('#')
       ? ''
@@ -105,9 +109,11 @@ class Parser {
       const names = [type].flat()
       shape.kinds = kinds.filter((kind) => names.includes(kind) || (kind === 'integer' && names.includes('number')))
     }
-    const values = json.has('const') ? [json.get('const') as Json] : this.#get(json, 'enum', ARRAY)
+    const values = json.has('const') ? constantOf(json) : this.#get(json, 'enum', ARRAY)
     if (values !== undefined) shape.values = new Map(values.map((value) => [valueKey(value), value]))
     put(shape, 'pattern', this.#get(json, 'pattern', TEXT))
+    const format = json.get('format')
+    if (typeof format === 'string') shape.format = { name: format, draft: this.#documents.draftOf(json) }
   }
 
   #fillLimits(shape: Shape, json: JsonObject): void {
@@ -125,6 +131,8 @@ class Parser {
     const isOldTuple = isJsonArray(json.get('items'))
     put(shape, 'prefixItems', this.#list(json, isOldTuple ? 'items' : 'prefixItems'))
     put(shape, 'items', this.#child(json, isOldTuple ? 'additionalItems' : 'items'))
+    if (!isOldTuple && isSchema(json.get('additionalItems')))
+      put(shape, 'unusedItems', this.#child(json, 'additionalItems'))
     put(shape, 'uniqueItems', this.#get(json, 'uniqueItems', FLAG))
   }
 
@@ -181,6 +189,12 @@ class Parser {
   #reject(message: string): undefined {
     return this.#strict ? invalid(message) : undefined
   }
+}
+
+/** A value must match both `const` and `enum`. */
+function constantOf(json: JsonObject): Json[] {
+  const [constant, listed] = [json.get('const') as Json, json.get('enum')]
+  return !isJsonArray(listed) || listed.some((value) => valueKey(value) === valueKey(constant)) ? [constant] : []
 }
 
 function put<Key extends keyof Shape>(shape: Shape, key: Key, value: Shape[Key] | undefined): void {

@@ -1,8 +1,10 @@
+import { compareDecimals, isMultiple } from '../json/decimal-number.ts'
 import { excerpt } from '../json/print.ts'
-import { integerOf, isJsonArray, isJsonObject, type Json, JsonNumber } from '../json/value.ts'
+import { isJsonArray, isJsonObject, type Json, JsonNumber } from '../json/value.ts'
 import type { Finding } from '../language.ts'
 import { listed } from '../lists.ts'
-import { compileRegExp, type Kind, kindOf, type LimitKeyword, type Shape, typeNames } from './model.ts'
+import { type Kind, kindOf, type LimitKeyword, type Shape, typeNames } from './model.ts'
+import { matcherOf } from './patterns/pattern.ts'
 import { stricter, type Walk, type Written } from './written.ts'
 
 interface Bound {
@@ -71,7 +73,7 @@ export function readBounds(reader: Shape, written: Written, walk: Walk): Finding
 function staysWithin(written: Written, bound: Bound, limit: JsonNumber, isExclusive: boolean): boolean {
   const within = (number: JsonNumber | undefined, mayTouch: boolean): boolean => {
     if (number === undefined) return false
-    const capacity = bound.sign * compare(limit, number)
+    const capacity = bound.sign * compareDecimals(limit.exact, number.exact)
     return capacity > 0 || (capacity === 0 && mayTouch)
   }
   if (bound.exclusive === undefined && bound.sign < 0 && limit.value === 0) return true
@@ -86,13 +88,11 @@ function staysWithin(written: Written, bound: Bound, limit: JsonNumber, isExclus
 export function readMultiple(reader: Shape, written: Written, walk: Walk): Finding[] {
   const { multipleOf } = reader
   if (multipleOf === undefined) return []
-  // The quotient is rounded, because 0.3 / 0.1 is not exactly 3 in floating point.
-  const divides = (number: number) =>
-    number === multipleOf.value || Number.isInteger(Number((number / multipleOf.value).toPrecision(15)))
+  const divides = ({ exact }: JsonNumber) => isMultiple(exact, multipleOf.exact)
   const holds =
-    holdsForAll(written, NUMBERS, (value) => divides(measure(value).value)) ||
-    (!written.kinds.includes('number') && divides(1)) ||
-    written.shapes.some((shape) => shape.multipleOf !== undefined && divides(shape.multipleOf.value))
+    holdsForAll(written, NUMBERS, (value) => divides(measure(value))) ||
+    (!written.kinds.includes('number') && divides(new JsonNumber('1'))) ||
+    written.shapes.some((shape) => shape.multipleOf !== undefined && divides(shape.multipleOf))
   return holds
     ? []
     : [stricter(changeOf('multipleOf', written, 'CHANGED'), reader, `requires a multiple of ${multipleOf.text}`, walk)]
@@ -101,7 +101,7 @@ export function readMultiple(reader: Shape, written: Written, walk: Walk): Findi
 export function readPattern(reader: Shape, written: Written, walk: Walk): Finding[] {
   const { pattern } = reader
   if (pattern === undefined || written.shapes.some((shape) => shape.pattern === pattern)) return []
-  if (holdsForAll(written, ['string'], (value) => compileRegExp(pattern)?.test(value as string) ?? false)) return []
+  if (holdsForAll(written, ['string'], (value) => matcherOf(pattern)?.(value as string) ?? false)) return []
   return [stricter(changeOf('pattern', written, 'CHANGED'), reader, `requires the pattern ${excerpt(pattern)}`, walk)]
 }
 
@@ -118,11 +118,6 @@ function measure(value: Json): JsonNumber {
   if (value instanceof JsonNumber) return value
   if (isJsonObject(value)) return new JsonNumber(String(value.size))
   return new JsonNumber(String(isJsonArray(value) ? value.length : Array.from(String(value)).length))
-}
-
-function compare(a: JsonNumber, b: JsonNumber): number {
-  const [left, right] = [integerOf(a) ?? a.value, integerOf(b) ?? b.value]
-  return Number(left > right) - Number(left < right)
 }
 
 /** Returns a change code such as MAX_LENGTH_ADDED or MAX_LENGTH_DECREASED. */

@@ -25,6 +25,26 @@ export function flatten(shapes: readonly (Shape | undefined)[]): Shape[] {
   return [...all]
 }
 
+/** Returns all shapes that may apply to the same value as the given shapes. */
+export function withAlternatives(shapes: readonly Shape[]): Shape[] {
+  const all = new Set(shapes)
+  for (const shape of all) {
+    const { ref, allOf = [], choice, dependentSchemas } = shape
+    for (const part of [
+      ref,
+      shape.if,
+      shape.then,
+      shape.else,
+      ...allOf,
+      ...(choice?.branches ?? []),
+      ...(dependentSchemas?.values() ?? [])
+    ]) {
+      if (part !== undefined) all.add(part)
+    }
+  }
+  return [...all]
+}
+
 /** `shapes` must already be flattened. */
 export function writtenBy(shapes: readonly Shape[]): Written {
   const allowed = kinds.filter((kind) => shapes.every((shape) => shape.kinds?.includes(kind) ?? true))

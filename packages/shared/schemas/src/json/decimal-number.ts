@@ -32,3 +32,20 @@ export function scaledInteger(number: DecimalNumber, scale: number, digitsMax: n
   if (!(zeros >= 0 && number.digits.length + zeros <= digitsMax)) return undefined
   return BigInt(`${number.isNegative ? '-' : ''}${number.digits}${'0'.repeat(zeros)}`)
 }
+
+const signOf = ({ digits, isNegative }: DecimalNumber): number => (digits === '' ? 0 : isNegative ? -1 : 1)
+
+/** Returns a negative number if `a` is less than `b`, 0 if they are equal, and a positive number otherwise. */
+export function compareDecimals(a: DecimalNumber, b: DecimalNumber): number {
+  if (signOf(a) !== signOf(b)) return signOf(a) - signOf(b)
+  const byMagnitude = a.digits.length + a.exponent - (b.digits.length + b.exponent)
+  return signOf(a) * (byMagnitude || Number(a.digits > b.digits) - Number(a.digits < b.digits))
+}
+
+/** Returns whether the exact quotient is an integer. The divisor must not be 0. */
+export function isMultiple(number: DecimalNumber, divisor: DecimalNumber): boolean {
+  if (number.digits === '') return true
+  // More zeros cannot change the result, because each digit of the divisor adds fewer than four factors of 2 or 5.
+  const zeros = Math.min(number.exponent - divisor.exponent, 4 * divisor.digits.length)
+  return zeros >= 0 && BigInt(number.digits + '0'.repeat(zeros)) % BigInt(divisor.digits) === 0n
+}

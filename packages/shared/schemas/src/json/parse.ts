@@ -21,6 +21,12 @@ export function parseJson(text: string, depthMax = DEPTH_MAX): Result<Json, stri
   }
 }
 
+/** Replaces Java-style comments with spaces, so that the positions in error messages stay correct. */
+export const withoutComments = (text: string): string =>
+  text.replaceAll(/"[^"\\]*(?:\\.[^"\\]*)*"?|\/\/[^\r\n]*|\/\*.*?(?:\*\/|$)/gs, (token) =>
+    token.startsWith('//') || /^\/\*.*\*\/$/s.test(token) ? token.replaceAll(/[^\r\n]/g, ' ') : token
+  )
+
 class Malformed extends Error {}
 
 class Parser {

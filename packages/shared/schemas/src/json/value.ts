@@ -1,4 +1,4 @@
-import { isSameDecimal, parseDecimal, scaledInteger } from './decimal-number.ts'
+import { type DecimalNumber, isSameDecimal, parseDecimal, scaledInteger } from './decimal-number.ts'
 
 /** A number in its original notation. A double would round large integers and turn `1.10` into `1.1`. */
 export class JsonNumber {
@@ -10,6 +10,10 @@ export class JsonNumber {
 
   get value(): number {
     return Number(this.text)
+  }
+
+  get exact(): DecimalNumber {
+    return parseDecimal(this.text)!
   }
 }
 
@@ -24,7 +28,7 @@ export const isJsonArray = (json: Json | undefined): json is readonly Json[] => 
 export function integerOf(json: Json | undefined): bigint | undefined {
   if (!(json instanceof JsonNumber)) return undefined
   if (/^-?\d{1,40}$/.test(json.text)) return BigInt(json.text)
-  return scaledInteger(parseDecimal(json.text)!, 0, 40)
+  return scaledInteger(json.exact, 0, 40)
 }
 
 /** A JSON escape can produce an unpaired surrogate. Encoding it as UTF-8 would replace it with U+FFFD. */
@@ -32,8 +36,7 @@ export const isUnicode = (text: string): boolean => !/\p{Surrogate}/u.test(text)
 
 /** Whether two values are equal, ignoring key order and number notation. */
 export function isSameJson(a: Json, b: Json | undefined): boolean {
-  if (a instanceof JsonNumber)
-    return b instanceof JsonNumber && isSameDecimal(parseDecimal(a.text)!, parseDecimal(b.text)!)
+  if (a instanceof JsonNumber) return b instanceof JsonNumber && isSameDecimal(a.exact, b.exact)
   if (isJsonArray(a)) return isJsonArray(b) && a.length === b.length && a.every((item, at) => isSameJson(item, b[at]))
   if (!isJsonObject(a)) return a === b
   return isJsonObject(b) && a.size === b.size && [...a].every(([key, item]) => isSameJson(item, b.get(key)))

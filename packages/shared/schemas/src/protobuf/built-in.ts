@@ -1,30 +1,31 @@
-import protobufjs, { type IEnum, type IField, type INamespace, type IType } from 'protobufjs'
-import api from 'protobufjs/google/protobuf/api.json' with { type: 'json' }
-import descriptor from 'protobufjs/google/protobuf/descriptor.json' with { type: 'json' }
-import sourceContext from 'protobufjs/google/protobuf/source_context.json' with { type: 'json' }
-import type from 'protobufjs/google/protobuf/type.json' with { type: 'json' }
+import * as wkt from '@bufbuild/protobuf/wkt'
 import { builtInTexts } from './built-in-texts.ts'
-import {
-  emptyEnum,
-  emptyFile,
-  emptyMessage,
-  type Enum,
-  labels,
-  type Message,
-  type ProtoFile,
-  type Scope
-} from './model.ts'
+import { fromDescriptor, type OptionReader } from './from-descriptor.ts'
+import type { ProtoFile } from './model.ts'
 import { parseProto } from './parse.ts'
 
 export const DESCRIPTOR_PATH = 'google/protobuf/descriptor.proto'
 
-/** Each of these files also contains the types that it imports. */
-const bundled = new Map<string, unknown>([
-  [DESCRIPTOR_PATH, descriptor],
-  ['google/protobuf/api.proto', api],
-  ['google/protobuf/source_context.proto', sourceContext],
-  ['google/protobuf/type.proto', type]
-])
+/** The files that are installed with protoc. */
+const descriptors = new Map(
+  [
+    wkt.file_google_protobuf_any,
+    wkt.file_google_protobuf_api,
+    wkt.file_google_protobuf_compiler_plugin,
+    wkt.file_google_protobuf_cpp_features,
+    wkt.file_google_protobuf_descriptor,
+    wkt.file_google_protobuf_duration,
+    wkt.file_google_protobuf_empty,
+    wkt.file_google_protobuf_field_mask,
+    wkt.file_google_protobuf_go_features,
+    wkt.file_google_protobuf_java_features,
+    wkt.file_google_protobuf_source_context,
+    wkt.file_google_protobuf_struct,
+    wkt.file_google_protobuf_timestamp,
+    wkt.file_google_protobuf_type,
+    wkt.file_google_protobuf_wrappers
+  ].map(({ proto }) => [proto.name, proto])
+)
 const loaded = new Map<string, ProtoFile>()
 
 /** Returns a built-in file, which a schema can import without declaring a reference. Callers must not modify it. */
@@ -35,46 +36,18 @@ export function builtInFile(path: string): ProtoFile | undefined {
 }
 
 function load(path: string): ProtoFile | undefined {
-  const directory = path.split('/').slice(0, -1).join('.')
+  const descriptor = descriptors.get(path)
+  if (descriptor !== undefined) return fromDescriptor(descriptor, essentialOptions)
   const text = builtInTexts.get(path)
-  if (text !== undefined) return { ...parseProto(text), syntax: 'proto3', package: directory }
-  if (directory !== 'google.protobuf') return undefined
-  const root = (bundled.get(path) as INamespace | undefined) ?? protobufjs.common.get(path)
-  if (root === null) return undefined
-  const namespace = (root.nested!['google'] as INamespace).nested!['protobuf'] as INamespace
-  return {
-    ...emptyFile(),
-    ...typesOf(namespace),
-    syntax: path === DESCRIPTOR_PATH ? 'proto2' : 'proto3',
-    package: directory
-  }
+  if (text === undefined) return undefined
+  return { ...parseProto(text), syntax: 'proto3', package: path.split('/').slice(0, -1).join('.') }
 }
 
-function typesOf({ nested = {} }: INamespace): Pick<Scope, 'messages' | 'enums'> {
-  const types = Object.entries(nested)
-  return {
-    messages: types.flatMap(([name, type]) => ('fields' in type ? messageOf(name, type) : [])),
-    enums: types.flatMap(([name, type]) => ('values' in type ? enumOf(name, type) : []))
-  }
+/** Reads only the options that affect other files. The `OptionCodec` cannot be used, because it needs these files. */
+const essentialOptions: OptionReader = (options) => {
+  const option = (name: string, word: string) => [{ name, value: { word } }]
+  if ('mapEntry' in options && options.mapEntry) return option('map_entry', 'true')
+  if ('packed' in options && options.packed) return option('packed', 'true')
+  const isSourceOnly = 'retention' in options && options.retention === wkt.FieldOptions_OptionRetention.RETENTION_SOURCE
+  return isSourceOnly ? option('retention', 'RETENTION_SOURCE') : []
 }
-
-function messageOf(name: string, type: IType): Message {
-  const oneofs = Object.entries(type.oneofs ?? {})
-  const fields = Object.entries<IField & { keyType?: string }>(type.fields).map(
-    ([key, { id, rule, type, keyType }]) => ({
-      name: key.replaceAll(/[A-Z]/g, '_$&').toLowerCase(),
-      number: id,
-      label: labels.find((label) => label === rule),
-      type,
-      ...(keyType && { keyType }),
-      oneof: oneofs.find(([, { oneof }]) => oneof.includes(key))?.[0],
-      options: []
-    })
-  )
-  return { ...emptyMessage(name), ...typesOf(type), fields, oneofs: oneofs.map(([name]) => ({ name, options: [] })) }
-}
-
-const enumOf = (name: string, { values }: IEnum): Enum => ({
-  ...emptyEnum(name),
-  values: Object.entries(values).map(([name, number]) => ({ name, number, options: [] }))
-})

@@ -1,8 +1,9 @@
 import { groupBy } from '@gregor/base'
 import type { Comparison, Finding } from '../language.ts'
 import { listed } from '../lists.ts'
+import { featureOf, isDelimited } from './features.ts'
 import type { ProtoSchema } from './link.ts'
-import { allMessages, entryNameOf, entryOf, type Field, isMapEntry, type Message, optionText } from './model.ts'
+import { allMessages, entryNameOf, entryOf, type Field, isMapEntry, type Message } from './model.ts'
 import type { MessageType, Symbols, Type } from './symbols.ts'
 
 /** Types in the same group are wire-compatible with each other. */
@@ -46,7 +47,8 @@ class Difference {
     this.#pairMessages()
     for (const [reader, writer] of this.#pairs.values()) {
       this.#fields(reader, writer)
-      this.#oneofs(reader.name, reader.message, writer.message)
+      this.#removedFromOneofs(reader.name, reader.message, writer.message)
+      this.#movedToOneofs(reader.name, reader.message, writer.message)
     }
     return this.#findings
   }
@@ -59,7 +61,7 @@ class Difference {
     for (const { name, message } of allMessages(this.#writer.file)) {
       if (isMapEntry(message)) continue
       const reader = this.#reader.symbols.find(`.${name}`)
-      if (reader?.kind === 'message') this.#pair(reader, { kind: 'message', name, message })
+      if (reader?.kind === 'message') this.#pair(reader, { kind: 'message', name, message, file: this.#writer.file })
       else
         this.#reject('MESSAGE_REMOVED', `The message ${name} is in ${writerName}, but not in ${readerName}. ${advice}`)
     }
@@ -91,8 +93,11 @@ class Difference {
         )
       }
       if (other === undefined) continue
-      const type = typeOf(field, reader.name, this.#reader.symbols)
-      this.#types(subject, type, typeOf(other, writer.name, this.#writer.symbols))
+      const type = typeOf(field, reader, this.#reader.symbols)
+      const otherType = typeOf(other, writer, this.#writer.symbols)
+      this.#types(subject, type, otherType)
+      if (type.kind === 'message' && otherType.kind === 'message')
+        this.#encodings(subject, encodingOf(field, reader, type), encodingOf(other, writer, otherType))
       this.#labelsAndNames(subject, field, other, type)
     }
     for (const { name } of writer.message.fields.filter((field) => isRequired(field) && !read.has(field.number))) {
@@ -110,11 +115,26 @@ class Difference {
         `${subject} ${this.#differs(reader.name, writer.name)}. Keep its type, or add a field with a new number.`
       )
     if (reader.kind === 'message' && writer.kind === 'message') {
-      if (reader.name === writer.name || (isMapEntry(reader.message) && isMapEntry(writer.message)))
-        this.#pair(reader, writer)
+      const isMap = isMapEntry(reader.message) && isMapEntry(writer.message)
+      const isMoved = reader.name !== writer.name && nameInPackage(reader) === nameInPackage(writer)
+      if (isMoved && !isMap) {
+        this.#warn(
+          'FIELD_TYPE_PACKAGE_CHANGED',
+          `${subject} ${this.#differs(reader.name, writer.name)}, so the generated code differs.`
+        )
+      }
+      if (reader.name === writer.name || isMoved || isMap) this.#pair(reader, writer)
       else reject('FIELD_NAMED_TYPE_CHANGED')
     } else if (reader.kind === 'message' || writer.kind === 'message') reject('FIELD_KIND_CHANGED')
     else if (groupOf(reader) !== groupOf(writer)) reject('FIELD_SCALAR_KIND_CHANGED')
+  }
+
+  #encodings(subject: string, reader: string, writer: string): void {
+    if (reader === writer) return
+    this.#reject(
+      'FIELD_KIND_CHANGED',
+      `${subject} ${this.#differs(reader, writer)}. Keep its encoding, or add a field with a new number.`
+    )
   }
 
   #labelsAndNames(subject: string, reader: Field, writer: Field, type: Type): void {
@@ -133,26 +153,34 @@ class Difference {
     else this.#warn('FIELD_NUMERIC_LABEL_CHANGED', text)
   }
 
-  #oneofs(owner: string, reader: Message, writer: Message): void {
+  /** A oneof can be removed as a whole. If its name or one of its fields remains, all of its fields must remain. */
+  #removedFromOneofs(owner: string, reader: Message, writer: Message): void {
     const { readerName, writerName, readerIsNew } = this.#comparison
-    const [read, written] = [byNumber(reader), byNumber(writer)]
-    const writtenOneofs = groupBy(writer.fields, ({ oneof }) => oneof)
+    const read = byNumber(reader)
+    const names = new Set(reader.oneofs.map(({ name }) => name))
+    const advice = readerIsNew
+      ? 'Keep its fields.'
+      : 'The compatibility level BACKWARD_TRANSITIVE allows new fields in a oneof.'
+    for (const [oneof, fields] of groupBy(writer.fields, (field) => field.oneof)) {
+      const lost = fields.filter(({ number }) => !read.has(number))
+      if (oneof === undefined || lost.length === 0 || (lost.length === fields.length && !names.has(oneof))) continue
+      this.#reject(
+        'ONEOF_FIELD_REMOVED',
+        `The oneof ${owner}.${oneof} has ${namesOf(lost)} in ${writerName}, but not in ${readerName}. ${advice}`
+      )
+    }
+  }
+
+  #movedToOneofs(owner: string, reader: Message, writer: Message): void {
+    const { readerName, writerName } = this.#comparison
+    const written = byNumber(writer)
     for (const [oneof, fields] of groupBy(reader.fields, (field) => field.oneof)) {
       if (oneof === undefined) continue
       const subject = `The oneof ${owner}.${oneof} in ${readerName}`
-      const lost = writtenOneofs.get(oneof)?.filter(({ number }) => !read.has(number)) ?? []
-      if (lost.length > 0) {
-        const advice = readerIsNew
-          ? 'Keep its fields.'
-          : 'The compatibility level BACKWARD_TRANSITIVE allows new fields in a oneof.'
-        this.#reject(
-          'ONEOF_FIELD_REMOVED',
-          `${subject} is missing ${namesOf(lost)}, which ${writerName} may set. ${advice}`
-        )
-      }
       const known = fields.flatMap(({ number }) => written.get(number) ?? [])
       if (new Set(known.map((field) => field.oneof ?? field.number)).size > 1) {
-        const code = writtenOneofs.has(oneof) ? 'FIELD_MOVED_TO_EXISTING_ONEOF' : 'MULTIPLE_FIELDS_MOVED_TO_ONEOF'
+        const moved = known.filter((field) => field.oneof === undefined)
+        const code = moved.length > 1 ? 'MULTIPLE_FIELDS_MOVED_TO_ONEOF' : 'FIELD_MOVED_TO_EXISTING_ONEOF'
         this.#reject(
           code,
           `${subject} can hold only one of ${namesOf(known)}, but ${writerName} may set several of them. Do not move these fields into the oneof.`
@@ -176,16 +204,25 @@ class Difference {
   }
 }
 
-function typeOf(field: Field, scope: string, symbols: Symbols): Type {
+function typeOf(field: Field, { name: scope, file }: MessageType, symbols: Symbols): Type {
   if (field.keyType === undefined) return symbols.type(field.type, scope)
-  return { kind: 'message', name: `${scope}.${entryNameOf(field.name)}`, message: entryOf(field) }
+  return { kind: 'message', name: `${scope}.${entryNameOf(field.name)}`, message: entryOf(field), file }
 }
+
+/** Maps and their values always have a length prefix. */
+const encodingOf = (field: Field, owner: MessageType, type: MessageType): string =>
+  isDelimited(field, owner.file) && !isMapEntry(owner.message) && !isMapEntry(type.message)
+    ? 'delimited (a group)'
+    : 'length-prefixed'
+
+const nameInPackage = ({ name, file }: MessageType): string =>
+  file.package === '' ? name : name.slice(file.package.length + 1)
 
 function groupOf({ kind, name }: Type): string {
   return groups.find((group) => group.includes(kind === 'enum' ? kind : name))?.[0] ?? name
 }
 
 const isRequired = (field: Field): boolean =>
-  field.label === 'required' || optionText(field, 'features.field_presence') === 'LEGACY_REQUIRED'
+  field.label === 'required' || featureOf('field_presence', field) === 'LEGACY_REQUIRED'
 const byNumber = ({ fields }: Message): Map<number, Field> => new Map(fields.map((field) => [field.number, field]))
 const namesOf = (fields: readonly Field[]): string => listed(fields.map(({ name }) => name))

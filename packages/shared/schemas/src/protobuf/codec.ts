@@ -7,15 +7,16 @@ import { payloadMismatch, payloadJson, refusing } from '../refusal.ts'
 import { encodeDescriptor } from './descriptor.ts'
 import { messageFromJson } from './from-json.ts'
 import type { ProtoSchema } from './link.ts'
-import { allMessages, type Declaration, type PlacedMessage } from './model.ts'
+import { messageNamesOf } from './maps.ts'
+import { allMessages, type Declaration, isMapEntry, type PlacedMessage } from './model.ts'
 import { toDescriptor } from './to-descriptor.ts'
 import { messageToJson } from './to-json.ts'
 
 /** Uses Protobuf's standard JSON mapping, in which 64-bit numbers are strings. */
 export function protoCodec(schema: ProtoSchema): Codec {
   const root = refusing('schema', 'The schema cannot be compiled', () => compile(schema))
-  const messages = allMessages(schema.file)
-  const byIndexes = new Map(messages.map(({ indexes, name }) => [indexes.join('.'), name]))
+  const messages = allMessages(schema.file).filter(({ message }) => !isMapEntry(message))
+  const byIndexes = messageNamesOf(schema.file)
   return {
     decode({ bytes, indexes = [0] }, { exact = false }) {
       const name =
@@ -42,7 +43,7 @@ export function protoCodec(schema: ProtoSchema): Codec {
 
 function compile({ file, imported, symbols }: ProtoSchema): Root {
   const seen = new Set<string>()
-  const files = [file, ...imported.toReversed()].map((one) => {
+  const files = [...imported.values(), file].toReversed().map((one) => {
     // Keep only the first definition. Two files may define the same type, and protobufjs rejects duplicates.
     const isFirst = ({ name }: Declaration) => seen.size < seen.add(fullName(one.package, name)).size
     const own = { ...one, messages: one.messages.filter(isFirst), enums: one.enums.filter(isFirst), services: [] }
@@ -51,7 +52,7 @@ function compile({ file, imported, symbols }: ProtoSchema): Root {
   return protobufjs.Root.fromDescriptor({ file: files } as never).resolveAll() as Root
 }
 
-function findMessage(messages: readonly PlacedMessage[], wanted: string | undefined): PlacedMessage {
+export function findMessage(messages: readonly PlacedMessage[], wanted: string | undefined): PlacedMessage {
   if (wanted === undefined) return messages[0] ?? payloadMismatch('The schema has no message.')
   return (
     messages.find(({ name }) => name === wanted) ??

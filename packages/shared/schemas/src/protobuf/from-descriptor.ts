@@ -1,25 +1,16 @@
+import type * as wkt from '@bufbuild/protobuf/wkt'
 import { fullName, shortName } from '../names.ts'
 import { invalid } from '../refusal.ts'
-import {
-  type Described,
-  EDITION_OFFSET,
-  type EnumDescriptor,
-  type FieldDescriptor,
-  type FileDescriptor,
-  type MessageDescriptor,
-  type MethodDescriptor,
-  type RangeDescriptor
-} from './descriptor.ts'
+import { EDITION_OFFSET, type OptionsMessage } from './descriptor.ts'
 import { unescapeBytes } from './literals.ts'
+import { collapseMaps } from './maps.ts'
 import {
   type Declaration,
   emptyMessage,
-  entryNameOf,
   type Enum,
   type Field,
   fieldsOf,
   fieldTypes,
-  isMapEntry,
   jsonNameOf,
   labels,
   type Message,
@@ -27,28 +18,28 @@ import {
   type Option,
   type ProtoFile,
   type Range,
-  type Scope
+  type Scope,
+  visibilities
 } from './model.ts'
-import { OptionCodec, type OptionOwner } from './option-codec.ts'
-import type { Symbols } from './symbols.ts'
 
-/** `symbols` provides the types of custom options. */
-export const fromDescriptor = (descriptor: FileDescriptor, symbols: Symbols): ProtoFile =>
-  new Restorer(descriptor, symbols).file()
+export type OptionReader = (options: OptionsMessage, scope: string) => Option[]
+
+export const fromDescriptor = (descriptor: wkt.FileDescriptorProto, readOptions: OptionReader): ProtoFile =>
+  new Restorer(descriptor, readOptions).file()
 
 class Restorer {
-  readonly #file: FileDescriptor
+  readonly #file: wkt.FileDescriptorProto
   readonly #syntax: string
-  readonly #options: OptionCodec
+  readonly #readOptions: OptionReader
 
-  constructor(file: FileDescriptor, symbols: Symbols) {
+  constructor(file: wkt.FileDescriptorProto, readOptions: OptionReader) {
     this.#file = file
-    this.#syntax = file.syntax === 'editions' ? String((file.edition ?? 0) + EDITION_OFFSET) : file.syntax || 'proto2'
-    this.#options = new OptionCodec(symbols)
+    this.#syntax = file.syntax === 'editions' ? String(file.edition + EDITION_OFFSET) : file.syntax || 'proto2'
+    this.#readOptions = readOptions
   }
 
   file(): ProtoFile {
-    const { package: scope = '', dependency, publicDependency, weakDependency, messageType, service } = this.#file
+    const { package: scope, dependency, publicDependency, weakDependency, messageType, service } = this.#file
     const modifiers = new Map([
       ...weakDependency.map((index) => [index, 'weak'] as const),
       ...publicDependency.map((index) => [index, 'public'] as const)
@@ -57,36 +48,40 @@ class Restorer {
       ...this.#scope(this.#file, messageType, scope),
       syntax: this.#syntax,
       package: scope,
-      options: this.#options.decode('File', this.#file.options),
-      imports: dependency.map((path, index) => ({ path, modifier: modifiers.get(index) })),
+      options: this.#declaration(this.#file, scope).options,
+      imports: [
+        ...dependency.map((path, index) => ({ path, modifier: modifiers.get(index) })),
+        ...this.#file.optionDependency.map((path) => ({ path, modifier: 'option' as const }))
+      ],
       services: service.map((one) => ({
-        ...this.#declaration('Service', one),
-        methods: one.method.map((method) => this.#method(method))
+        ...this.#declaration(one, scope),
+        methods: one.method.map((method) => this.#method(method, scope))
       }))
     })
   }
 
   #scope(
-    { enumType, extension }: FileDescriptor | MessageDescriptor,
-    messages: readonly MessageDescriptor[],
+    { enumType, extension }: wkt.FileDescriptorProto | wkt.DescriptorProto,
+    messages: readonly wkt.DescriptorProto[],
     scope: string
   ): Omit<Scope, 'options'> {
     return {
       messages: messages.map((message) => this.#message(message, scope)),
-      enums: enumType.map((type) => this.#enum(type)),
-      extensions: extension.map((field) => ({ ...this.#field(field, []), extendee: field.extendee ?? '' }))
+      enums: enumType.map((type) => this.#enum(type, scope)),
+      extensions: extension.map((field) => ({ ...this.#field(field, [], scope), extendee: field.extendee }))
     }
   }
 
-  #message(message: MessageDescriptor, outer: string): Message {
-    const declaration = this.#declaration('Message', message)
+  #message(message: wkt.DescriptorProto, outer: string): Message {
+    const declaration = this.#declaration(message, outer)
     const scope = fullName(outer, declaration.name)
-    const oneofs = message.oneofDecl.map((oneof) => this.#declaration('Oneof', oneof))
-    const fields = message.field.map((field) => this.#field(field, oneofs))
+    const oneofs = message.oneofDecl.map((oneof) => this.#declaration(oneof, scope))
+    const fields = message.field.map((field) => this.#field(field, oneofs, scope))
     const used = new Set(fields.map(({ oneof }) => oneof))
-    const closed = ({ start = 0, end = 0 }: RangeDescriptor): Range => [start, end - 1]
+    const closed = ({ start, end }: { start: number; end: number }): Range => [start, end - 1]
     const restored = withGroups({
       ...declaration,
+      visibility: visibilities[message.visibility - 1],
       ...this.#scope(message, message.nestedType, scope),
       fields,
       oneofs: oneofs.filter(({ name }) => used.has(name)),
@@ -94,19 +89,22 @@ class Restorer {
       reservedRanges: message.reservedRange.map(closed),
       reservedNames: [...message.reservedName]
     })
-    return withMaps(restored, scope)
+    // The client has computed its message indexes from this descriptor.
+    collapseMaps(restored, scope, { keepIndexes: true })
+    return restored
   }
 
-  #field(field: FieldDescriptor, oneofs: readonly Declaration[]): Field {
-    const { name, options } = this.#declaration('Field', field)
-    const kind = fieldTypes[(field.type ?? 0) - 1]
+  #field(field: wkt.FieldDescriptorProto, oneofs: readonly Declaration[], scope: string): Field {
+    const { name, options } = this.#declaration(field, scope)
+    const kind = Object.hasOwn(field, 'type') ? fieldTypes[field.type - 1] : undefined
     const type = field.typeName || kind || invalid(`The field ${name} of the descriptor has no type.`)
-    const oneof = field.proto3Optional ? undefined : oneofs[field.oneofIndex ?? -1]?.name
-    const label = labels[(field.label ?? 1) - 1]
+    const oneof =
+      Object.hasOwn(field, 'oneofIndex') && !field.proto3Optional ? oneofs[field.oneofIndex]?.name : undefined
+    const label = labels[field.label - 1]
     const showsOptional = field.proto3Optional || (this.#syntax === 'proto2' && oneof === undefined)
     return {
       name,
-      number: field.number ?? 0,
+      number: field.number,
       label: label !== 'optional' || showsOptional ? label : undefined,
       type,
       oneof,
@@ -115,32 +113,34 @@ class Restorer {
     }
   }
 
-  #enum(type: EnumDescriptor): Enum {
+  #enum(type: wkt.EnumDescriptorProto, scope: string): Enum {
     return {
-      ...this.#declaration('Enum', type),
-      values: type.value.map((value) => ({ ...this.#declaration('EnumValue', value), number: value.number ?? 0 })),
-      reservedRanges: type.reservedRange.map(({ start = 0, end = 0 }) => [start, end]),
+      ...this.#declaration(type, scope),
+      visibility: visibilities[type.visibility - 1],
+      values: type.value.map((value) => ({ ...this.#declaration(value, scope), number: value.number })),
+      reservedRanges: type.reservedRange.map(({ start, end }) => [start, end]),
       reservedNames: [...type.reservedName]
     }
   }
 
-  #method(method: MethodDescriptor): Method {
+  #method(method: wkt.MethodDescriptorProto, scope: string): Method {
     return {
-      ...this.#declaration('Method', method),
-      input: { type: method.inputType ?? '', isStream: method.clientStreaming ?? false },
-      output: { type: method.outputType ?? '', isStream: method.serverStreaming ?? false }
+      ...this.#declaration(method, scope),
+      input: { type: method.inputType, isStream: method.clientStreaming },
+      output: { type: method.outputType, isStream: method.serverStreaming }
     }
   }
 
-  #declaration(owner: OptionOwner, { name = '', options }: Described): Declaration {
-    return { name, options: this.#options.decode(owner, options) }
+  #declaration({ name, options }: { name: string; options?: OptionsMessage | undefined }, scope: string): Declaration {
+    return { name, options: options === undefined ? [] : this.#readOptions(options, scope) }
   }
 }
 
 /** In `.proto` text, these two field attributes are written as options. */
-function attributesAsOptions({ name = '', defaultValue, jsonName }: FieldDescriptor, type: string): Option[] {
+function attributesAsOptions(field: wkt.FieldDescriptorProto, type: string): Option[] {
+  const { name, defaultValue, jsonName } = field
   const options: Option[] = []
-  if (defaultValue !== undefined && (type === 'string' || type === 'bytes')) {
+  if (Object.hasOwn(field, 'defaultValue') && (type === 'string' || type === 'bytes')) {
     options.push({
       name: 'default',
       value: { bytes: type === 'bytes' ? unescapeBytes(defaultValue) : Buffer.from(defaultValue) }
@@ -158,20 +158,4 @@ function withGroups<Owner extends ProtoFile | Message>(scope: Owner): Owner {
     if (index >= 0) field.group = scope.messages.splice(index, 1)[0]!
   }
   return scope
-}
-
-/**
- * Converts map entry messages to `map<…>` fields. An entry message is kept if another message follows it, because
- * removing the entry message would shift the message indexes that the client computed from the descriptor.
- */
-function withMaps(message: Message, scope: string): Message {
-  const fieldsByType = new Map(message.fields.map((field) => [field.type, field]))
-  for (const entry of message.messages.toReversed()) {
-    const field = fieldsByType.get(`.${scope}.${entry.name}`) ?? fieldsByType.get(entry.name)
-    const [key, value] = entry.fields
-    if (!isMapEntry(entry) || !field || !key || !value || entryNameOf(field.name) !== entry.name) break
-    Object.assign(field, { label: undefined, keyType: key.type, type: value.type })
-    message.messages.pop()
-  }
-  return message
 }

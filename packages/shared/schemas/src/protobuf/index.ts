@@ -1,30 +1,41 @@
 import type { Language } from '../language.ts'
 import { canReadProto } from './can-read.ts'
 import { protoCodec } from './codec.ts'
+import { compiledFormOf } from './compiled-form.ts'
 import { encodeDescriptor } from './descriptor.ts'
 import { linkProto, type ProtoSchema } from './link.ts'
+import { collapseAllMaps, messageNamesOf } from './maps.ts'
 import { allMessages } from './model.ts'
 import { sortDeclarations, withAbsoluteNames } from './normalize.ts'
 import { printProto } from './print.ts'
 import { toDescriptor } from './to-descriptor.ts'
+import { validateEdition } from './validate-edition.ts'
 import { validateProto } from './validate.ts'
 
 export const protobuf: Language<ProtoSchema> = {
   parse(source, strict) {
     const schema = linkProto(source, strict)
-    if (strict) validateProto(schema)
+    if (strict) {
+      validateProto(schema)
+      validateEdition(schema)
+    }
     return schema
   },
-  describe(schema, normalize) {
+  describe(schema, { normalize = false, skipsMapEntries = false }) {
     const absolute = withAbsoluteNames(schema)
     if (normalize) sortDeclarations(absolute)
     const content = printProto(absolute)
-    const messages = allMessages(absolute)
+    const collapses = normalize && skipsMapEntries && !schema.isDescriptor
+    if (collapses) collapseAllMaps(absolute)
+    const text = printProto(normalize ? absolute : schema.file)
+    // A file without a syntax line gets one in `content`.
+    const isQualified = normalize || content.endsWith(text)
     return {
-      text: normalize ? content : printProto(schema.file),
+      text,
       content,
-      recordName: messages[0]?.name,
-      messageNames: new Map(messages.map(({ indexes, name }) => [indexes.join('.'), name]))
+      compiled: compiledFormOf(schema, { content, isQualified, indexed: collapses ? absolute : schema.file }),
+      recordName: allMessages(absolute)[0]?.name,
+      messageNames: messageNamesOf(absolute)
     }
   },
   format({ file, symbols }, format) {

@@ -1,6 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 
-const ESCAPE = /(\\(?:[0-7]{1,3}|[xX][\da-fA-F]{1,2}|u[\da-fA-F]{4}|U00(?:0[\da-fA-F]|10)[\da-fA-F]{4}|.))/
+const ESCAPE =
+  /(\\(?:[0-7]{1,3}|[xX][\da-fA-F]{1,2}|u[dD][89abAB][\da-fA-F]{2}\\u[\da-fA-F]{4}|u[\da-fA-F]{4}|U00(?:0[\da-fA-F]|10)[\da-fA-F]{4}|.))/
 const controls: Record<string, string> = { a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' }
 const escapes: Record<string, string> = { '\n': '\\n', '\r': '\\r', '\t': '\\t', '"': '\\"', '\\': '\\\\' }
 
@@ -12,8 +13,9 @@ export const unescapeBytes = (text: string): Buffer =>
 function unescapeOne(escape: string): Buffer {
   if (/^[0-7]/.test(escape)) return Buffer.of(parseInt(escape, 8))
   if (escape.length === 1) return Buffer.from(controls[escape] ?? escape)
-  const code = parseInt(escape.slice(1), 16)
-  return /^x/i.test(escape) ? Buffer.of(code) : Buffer.from(String.fromCodePoint(code))
+  // A surrogate pair consists of two escapes.
+  const codes = escape.split('\\').map((part) => parseInt(part.slice(1), 16))
+  return /^x/i.test(escape) ? Buffer.from(codes) : Buffer.from(String.fromCodePoint(...codes))
 }
 
 export function escapeBytes(bytes: Buffer): string {
@@ -32,4 +34,14 @@ export function parseInteger(word: string): bigint | undefined {
   if (digits === undefined) return undefined
   const value = BigInt(digits.replace(/^0(?=\d)/, '0o'))
   return sign === '-' ? -value : value
+}
+
+/** Also accepts integers, `inf`, `nan` and the text format's suffix `f`. */
+export function parseFloating(word: string): number | undefined {
+  const [, sign, digits] = /^([+-]?)(.*)$/.exec(word)!
+  if (/^nan$/i.test(digits!)) return NaN
+  const value = /^inf(?:inity)?$/i.test(digits!)
+    ? Infinity
+    : Number(parseInteger(digits!) ?? digits!.replace(/f$/i, ''))
+  return Number.isNaN(value) ? undefined : sign === '-' ? -value : value
 }

@@ -8,6 +8,10 @@ export const fieldTypes =
 export const scalarTypes = new Set(fieldTypes.filter((type) => !['group', 'message', 'enum'].includes(type)))
 /** The labels in the order of their descriptor numbers, which start at 1. */
 export const labels = ['optional', 'required', 'repeated'] as const
+/** The visibilities in the order of their descriptor numbers, which start at 1. */
+export const visibilities = ['local', 'export'] as const
+/** The imports of edition 2024 that are marked `option` provide only custom options. */
+export const importModifiers = ['public', 'weak', 'option'] as const
 
 export const FIELD_NUMBER_MAX = 2 ** 29 - 1
 export const ENUM_NUMBER_MAX = 2 ** 31 - 1
@@ -20,7 +24,7 @@ export interface ProtoFile extends Scope {
   /** `proto2`, `proto3`, or the year of an edition. */
   syntax?: string | undefined
   package: string
-  imports: { path: string; modifier?: 'public' | 'weak' | undefined }[]
+  imports: { path: string; modifier?: (typeof importModifiers)[number] | undefined }[]
   services: Service[]
 }
 
@@ -44,7 +48,12 @@ export interface Declaration {
   options: Option[]
 }
 
-export interface Message extends Declaration, Scope, Reserving {
+export interface TypeDeclaration extends Declaration {
+  /** Whether other files can use the type. Only edition 2024 has these keywords. */
+  visibility?: (typeof visibilities)[number] | undefined
+}
+
+export interface Message extends TypeDeclaration, Scope, Reserving {
   fields: Field[]
   oneofs: Declaration[]
   extensionRanges: Range[]
@@ -65,7 +74,7 @@ export interface Extension extends Field {
   extendee: string
 }
 
-export interface Enum extends Declaration, Reserving {
+export interface Enum extends TypeDeclaration, Reserving {
   values: (Declaration & { number: number })[]
 }
 
@@ -107,6 +116,9 @@ export const emptyMessage = (name: string): Message => ({
 })
 
 export const isEdition = (syntax: string | undefined): boolean => syntax !== undefined && !syntax.startsWith('proto')
+
+export const regularImportsOf = ({ imports }: ProtoFile): ProtoFile['imports'] =>
+  imports.filter(({ modifier }) => modifier !== 'option')
 
 /** Returns the value of an option if it is a word or a string. */
 export function optionText({ options }: Pick<Declaration, 'options'>, name: string): string | undefined {

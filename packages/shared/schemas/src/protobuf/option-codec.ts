@@ -1,31 +1,37 @@
-import { groupBy } from '@gregor/base'
-import protobufjs, { type Reader, type Writer } from 'protobufjs'
+import protobufjs, { type Reader } from 'protobufjs'
 import { sortedBy } from '../lists.ts'
 import { scopeOf } from '../names.ts'
 import { refusing } from '../refusal.ts'
-import { shortestFloat } from '../floats.ts'
 import { builtInFile, DESCRIPTOR_PATH } from './built-in.ts'
-import { parseInteger } from './literals.ts'
+import { decodeOptions, encodeOptions, type OptionOwner, type OptionsMessage, ownerOf } from './descriptor.ts'
+import { isDelimited } from './features.ts'
 import { entryOf, type Field, type Option, type OptionValue } from './model.ts'
+import {
+  END_GROUP,
+  type Entry,
+  isEmpty,
+  isUnset,
+  holdsMap,
+  inOrder,
+  LENGTH_DELIMITED,
+  type Member,
+  merged,
+  START_GROUP,
+  valueOf,
+  write
+} from './option-entries.ts'
+import { fits, readScalar, wireTypeOf } from './option-scalars.ts'
 import { type MessageType, Symbols, type Type } from './symbols.ts'
 
-export type OptionOwner = 'File' | 'Message' | 'Field' | 'Oneof' | 'Enum' | 'EnumValue' | 'Service' | 'Method'
-
-const LENGTH_DELIMITED = 2
-const wireTypes: Record<string, number> = protobufjs.types.basic
 /** Splits a name such as `(a.b).c` into its first component and the rest. */
 const FIRST_STEP = /^(?:[([](.*?)[)\]]|(\w+))\.?(.*)$/
 
-/** A regular field or an extension field of a message. */
-interface Member {
-  readonly field: Field
-  readonly type: Type
-  readonly extensionName?: string
-}
+let standard: Symbols | undefined
 
-let standardSymbols: Symbols | undefined
-
-/** Converts options between text and descriptor form. Options of unknown type are omitted. */
+/**
+ * Converts options between text and descriptor form. The converter in @bufbuild/protobuf is not used, because it fails
+ * on unknown options and unresolved imports, and stored schemas may have both.
+ */
 export class OptionCodec {
   readonly #symbols: Symbols
 
@@ -33,136 +39,173 @@ export class OptionCodec {
     this.#symbols = symbols
   }
 
-  encode(owner: OptionOwner, options: readonly Option[], scope: string): Uint8Array | undefined {
-    if (options.length === 0) return undefined
-    const bytes = this.#encodeMessage(this.#typeOf(owner), options, scope)
-    return bytes.length > 0 ? bytes : undefined
+  /** Options of unknown type, and values that do not fit their type, are omitted. */
+  encode<Owner extends OptionOwner>(
+    owner: Owner,
+    options: readonly Option[],
+    scope: string
+  ): OptionsMessage<Owner> | undefined {
+    const entries = options.length === 0 ? [] : this.#resolve(typeOf(owner), options, scope, [])
+    return entries.length === 0 ? undefined : decodeOptions(owner, write(merged(entries)))
   }
 
-  decode(owner: OptionOwner, bytes: Uint8Array | undefined): Option[] {
-    if (bytes === undefined) return []
-    const found = refusing('schema', 'The descriptor has corrupt options', () =>
-      this.#decodeMessage(this.#typeOf(owner), bytes)
+  /** Options of unknown type are omitted. */
+  decode(options: OptionsMessage, scope: string): Option[] {
+    const entries = refusing('schema', 'The descriptor has corrupt options', () =>
+      this.#read(typeOf(ownerOf(options)), protobufjs.Reader.create(encodeOptions(options)))
     )
-    return found.map(({ field, extensionName, value }) => ({
-      name: extensionName ? `(${extensionName})` : field.name,
-      value
-    }))
+    return this.#options(merged(entries), scope)
   }
 
-  #encodeMessage(owner: MessageType, options: readonly Option[], scope: string): Uint8Array {
-    const entries = options.flatMap(({ name, value }) => {
+  /**
+   * Returns one spelling for all option lists that compile to the same values, without the members that `omit` selects.
+   * Options that cannot be compiled are kept as they are written.
+   */
+  canonical(
+    owner: OptionOwner,
+    options: readonly Option[],
+    scope: string,
+    omit: (member: Member) => boolean
+  ): Option[] {
+    if (options.length === 0) return []
+    const [type, unknown, known]: [MessageType, Option[], Entry[]] = [typeOf(owner), [], []]
+    for (const option of options) {
+      const skipped: Option[] = []
+      const entries = this.#resolve(type, [option], scope, skipped)
+      if (skipped.length > 0) unknown.push(option)
+      else for (const entry of entries) known.push(entry)
+    }
+    const entries = this.#canonical(merged(this.#read(type, protobufjs.Reader.create(write(known)))), omit)
+    // protoc leaves an empty message behind when it removes the last feature.
+    const set = entries.filter(({ field, value }) => field.name !== 'features' || !isEmpty(value))
+    return [...this.#options(set, scope), ...sortedBy(unknown, ({ name }) => name)]
+  }
+
+  #canonical(entries: readonly Entry[], omit: (member: Member) => boolean, isMap = false): Entry[] {
+    const kept = entries.filter((entry) => !omit(entry) && !isUnset(entry, isMap))
+    const canonical = kept.map((entry): Entry => {
+      const { type, value } = entry
+      if (type.kind !== 'message' || !Array.isArray(value)) return entry
+      return { ...entry, value: this.#canonical(this.#withCanonicalAny(type, value, omit), omit, holdsMap(entry)) }
+    })
+    return inOrder(canonical)
+  }
+
+  /** An `Any` contains an encoded message, whose bytes depend on the encoder. */
+  #withCanonicalAny({ name }: MessageType, entries: Entry[], omit: (member: Member) => boolean): Entry[] {
+    if (name !== 'google.protobuf.Any') return entries
+    const [url, content] = [1, 2].map((number) => entries.find(({ field }) => field.number === number))
+    const type = url && 'bytes' in url.value ? this.#typeAt(url.value.bytes.toString()) : undefined
+    if (type === undefined || content === undefined || !('bytes' in content.value)) return entries
+    try {
+      const inner = merged(this.#read(type, protobufjs.Reader.create(content.value.bytes)))
+      return [url!, { ...content, value: { bytes: Buffer.from(write(this.#canonical(inner, omit))) } }]
+    } catch {
+      // protoc does not check bytes that were written as a string literal.
+      return entries
+    }
+  }
+
+  #resolve(owner: MessageType, options: readonly Option[], scope: string, skipped: Option[]): Entry[] {
+    return options.flatMap((option): Entry[] => {
+      const { name, value } = option
       const [, extensionName, fieldName, rest] = FIRST_STEP.exec(name)!
+      const contained = extensionName?.includes('/') ? this.#typeAt(extensionName) : undefined
+      if (contained !== undefined && 'members' in value) {
+        const bytes = Buffer.from(write(merged(this.#resolve(contained, value.members, scope, skipped))))
+        const typeUrl = { name: 'type_url', value: { bytes: Buffer.from(extensionName!) } }
+        return this.#resolve(owner, [typeUrl, { name: 'value', value: { bytes } }], scope, skipped)
+      }
       const member =
         extensionName === undefined
-          ? this.#field(owner, (field) => field.name === fieldName)
-          : this.#extension(this.#symbols.extension(extensionName, scope))
+          ? this.#fieldNamed(owner, fieldName!)
+          : this.#extensionNamed(owner, extensionName, scope)
+      if (member === undefined) {
+        skipped.push(option)
+        return []
+      }
+      const { type } = member
       const values = rest ? [{ members: [{ name: rest, value }] }] : 'items' in value ? value.items : [value]
-      return member === undefined ? [] : values.map((value) => ({ ...member, value }))
+      return values.flatMap((value) => {
+        if (type.kind === 'message' && 'members' in value)
+          return { ...member, value: this.#resolve(type, value.members, scope, skipped) }
+        if (type.kind !== 'message' && fits(type, value)) return { ...member, value }
+        skipped.push(option)
+        return []
+      })
     })
-    const writer = protobufjs.Writer.create()
-    for (const { field, type, value } of sortedBy(merged(entries), ({ field }) => field.number)) {
-      if (type.kind !== 'message') writeScalar(writer, field.number, type, value)
-      else if ('members' in value)
-        writer.uint32(tag(field.number, 'bytes')).bytes(this.#encodeMessage(type, value.members, scope))
-    }
-    return writer.finish()
   }
 
-  #decodeMessage(owner: MessageType, bytes: Uint8Array): Entry[] {
-    const reader = protobufjs.Reader.create(bytes)
+  /** Reads fields up to the end of the input or of the current group. */
+  #read(owner: MessageType, reader: Reader): Entry[] {
     const entries: Entry[] = []
     while (reader.pos < reader.len) {
       const key = reader.uint32()
       const [number, wireType] = [key >>> 3, key & 7]
+      if (wireType === END_GROUP) break
       const member =
         this.#field(owner, (field) => field.number === number) ??
         this.#extension(this.#symbols.extensionAt(owner.name, number))
       if (member === undefined) reader.skipType(wireType)
-      else for (const value of this.#decodeValues(reader, member.type, wireType)) entries.push({ ...member, value })
+      else for (const value of this.#readValues(reader, member.type, wireType)) entries.push({ ...member, value })
     }
     return entries
   }
 
-  #decodeValues(reader: Reader, type: Type, wireType: number): OptionValue[] {
-    if (type.kind === 'message') return [{ members: membersOf(this.#decodeMessage(type, reader.bytes())) }]
-    if (wireType !== LENGTH_DELIMITED || wireTypes[type.name] === LENGTH_DELIMITED) return [readScalar(reader, type)]
+  #readValues(reader: Reader, type: Type, wireType: number): Entry['value'][] {
+    if (type.kind === 'message')
+      return [this.#read(type, wireType === START_GROUP ? reader : protobufjs.Reader.create(reader.bytes()))]
+    if (wireType !== LENGTH_DELIMITED || wireTypeOf(type) === LENGTH_DELIMITED) return [readScalar(reader, type)]
     const packed = protobufjs.Reader.create(reader.bytes())
     const values: OptionValue[] = []
     while (packed.pos < packed.len) values.push(readScalar(packed, type))
     return values
   }
 
-  #field({ name, message }: MessageType, test: (field: Field) => boolean): Member | undefined {
+  #options(entries: readonly Entry[], scope: string): Option[] {
+    return entries.map(({ field, extensionName: name, value }) => {
+      // The full name needs a leading dot if it would otherwise resolve to an extension in an inner scope.
+      const dot = name && this.#symbols.extension(name, scope)?.name !== name ? '.' : ''
+      return { name: name ? `(${dot}${name})` : field.name, value: valueOf(value) }
+    })
+  }
+
+  /** The text format also refers to a group by the name of its type. */
+  #fieldNamed(owner: MessageType, name: string): Member | undefined {
+    return (
+      this.#field(owner, (field) => field.name === name) ??
+      this.#field(owner, (field) => field.name === name.toLowerCase() && isDelimited(field, owner.file))
+    )
+  }
+
+  #field({ name, message, file }: MessageType, test: (field: Field) => boolean): Member | undefined {
     const field = message.fields.find(test)
-    if (field?.keyType !== undefined) return { field, type: { kind: 'message', name, message: entryOf(field) } }
+    if (field?.keyType !== undefined)
+      return { field, file, type: { kind: 'message', name, message: entryOf(field), file } }
     const type = field && this.#find(field.type, name)
-    return type && { field, type }
+    return type && { field, file, type }
+  }
+
+  #extensionNamed(owner: MessageType, name: string, scope: string): Member | undefined {
+    const candidates = [scope, owner.name, ''].flatMap((from) => this.#symbols.extension(name, from) ?? [])
+    return this.#extension(candidates.find((one) => this.#symbols.extendeeOf(one) === owner.name))
   }
 
   #extension(extension: ReturnType<Symbols['extension']>): Member | undefined {
     const type = extension && this.#find(extension.field.type, scopeOf(extension.name))
-    return type && { field: extension.field, type, extensionName: extension.name }
+    return type && { field: extension.field, file: extension.file, type, extensionName: extension.name }
   }
 
-  #typeOf(owner: OptionOwner): MessageType {
-    return standard().find(`google.protobuf.${owner}Options`) as MessageType
+  #typeAt(url: string): MessageType | undefined {
+    const type = this.#symbols.find(`.${url.slice(url.lastIndexOf('/') + 1)}`)
+    return type?.kind === 'message' ? type : undefined
   }
 
   #find(name: string, scope: string): Type | undefined {
-    const own = scope.startsWith('google.protobuf.') ? standard().find(name, scope) : undefined
+    const own = scope.startsWith('google.protobuf.') ? standardSymbols().find(name, scope) : undefined
     return own ?? this.#symbols.find(name, scope)
   }
 }
 
-type Entry = Member & { readonly value: OptionValue }
-
-const standard = (): Symbols => (standardSymbols ??= new Symbols([builtInFile(DESCRIPTOR_PATH)!]))
-const tag = (number: number, type: string): number => number * 8 + wireTypes[type]!
-const isRepeated = ({ label, keyType }: Field): boolean => label === 'repeated' || keyType !== undefined
-const byField = (entries: readonly Entry[]): Entry[][] => [...groupBy(entries, ({ field }) => field.number).values()]
-
-/** `(a).b = 1` and `(a).c = 2` are parts of one message. */
-function merged(entries: readonly Entry[]): Entry[] {
-  return byField(entries).flatMap((parts) => {
-    const first = parts[0]!
-    if (first.type.kind !== 'message' || isRepeated(first.field)) return parts
-    return { ...first, value: { members: parts.flatMap(({ value }) => ('members' in value ? value.members : [])) } }
-  })
-}
-
-function membersOf(entries: readonly Entry[]): Option[] {
-  return byField(entries).map((parts) => {
-    const { field, extensionName, value } = parts.at(-1)!
-    return {
-      name: extensionName ? `[${extensionName}]` : field.name,
-      value: isRepeated(field) ? { items: parts.map((part) => part.value) } : value
-    }
-  })
-}
-
-/** The protobufjs reader and writer have a method named after each scalar type. */
-function writeScalar(writer: Writer, number: number, type: Exclude<Type, MessageType>, value: OptionValue): void {
-  const name = type.kind === 'enum' ? 'int32' : type.name
-  const tagged = () => writer.uint32(tag(number, name))
-  if (name === 'string' || name === 'bytes') {
-    if ('bytes' in value) tagged().bytes(value.bytes)
-  } else if ('word' in value) {
-    const named = type.kind === 'enum' ? type.enum.values.find((one) => one.name === value.word) : undefined
-    const integer = named?.number ?? parseInteger(value.word)
-    if (name === 'bool') tagged().bool(/^(?:true|t|1)$/i.test(value.word))
-    else if (name === 'float' || name === 'double') tagged()[name](parseFloat(value.word.replace('inf', 'Infinity')))
-    else if (integer !== undefined && name.endsWith('64')) tagged()[name as 'int64'](String(integer))
-    else if (integer !== undefined) tagged()[name as 'int32'](Number(integer))
-  }
-}
-
-function readScalar(reader: Reader, type: Exclude<Type, MessageType>): OptionValue {
-  if (type.kind === 'enum') {
-    const number = reader.int32()
-    return { word: type.enum.values.find((one) => one.number === number)?.name ?? String(number) }
-  }
-  if (wireTypes[type.name] === LENGTH_DELIMITED) return { bytes: Buffer.from(reader.bytes()) }
-  const value = type.name === 'float' ? shortestFloat(reader.float()) : reader[type.name as 'int32']()
-  return { word: String(value).replace('Infinity', 'inf').replace('NaN', 'nan') }
-}
+export const standardSymbols = (): Symbols => (standard ??= new Symbols([builtInFile(DESCRIPTOR_PATH)!]))
+const typeOf = (owner: OptionOwner) => standardSymbols().find(`google.protobuf.${owner}Options`) as MessageType

@@ -8,6 +8,7 @@ import {
   ENUM_NUMBER_MAX,
   type Field,
   FIELD_NUMBER_MAX,
+  importModifiers,
   labels,
   type Message,
   type Method,
@@ -15,7 +16,9 @@ import {
   type Range,
   type Reserving,
   type Scope,
-  type Service
+  type Service,
+  type TypeDeclaration,
+  visibilities
 } from './model.ts'
 import { bracketOptions, takeOption } from './parse-options.ts'
 import { Tokens } from './tokens.ts'
@@ -46,7 +49,7 @@ function syntax(tokens: Tokens): string | undefined {
 
 function headerLine(tokens: Tokens, file: ProtoFile): void {
   if (tokens.take('import')) {
-    const modifier = (['public', 'weak'] as const).find((word) => tokens.take(word))
+    const modifier = importModifiers.find((word) => tokens.take(word))
     file.imports.push({ path: tokens.string().toString(), modifier })
   } else if (file.package === '' && tokens.take('package')) file.package = tokens.dottedName()
   else tokens.fail('message, enum, service, import or option')
@@ -55,13 +58,24 @@ function headerLine(tokens: Tokens, file: ProtoFile): void {
 
 /** Parses the next declaration if it is of a kind that can appear in both files and messages. */
 function takeDeclaration(tokens: Tokens, scope: Scope): boolean {
-  if (tokens.take('message')) scope.messages.push(message(tokens, tokens.name()))
-  else if (tokens.take('enum')) scope.enums.push(enumeration(tokens))
+  const visibility = takeVisibility(tokens)
+  if (tokens.take('message')) scope.messages.push({ ...message(tokens, tokens.name()), visibility })
+  else if (tokens.take('enum')) scope.enums.push({ ...enumeration(tokens), visibility })
   else if (tokens.take('extend')) {
     const extendee = tokens.typeName()
     tokens.block(() => scope.extensions.push({ ...field(tokens), extendee }))
   } else return takeOption(tokens, scope.options)
   return true
+}
+
+/** `export` and `local` can also be the type of a field, as in `local message = 1;`. */
+function takeVisibility(tokens: Tokens): TypeDeclaration['visibility'] {
+  const visibility = visibilities.find((word) => word === tokens.current)
+  if (visibility === undefined) return undefined
+  const [keyword, next] = tokens.peek(2)
+  if ((keyword !== 'message' && keyword !== 'enum') || next === '=') return undefined
+  tokens.next()
+  return visibility
 }
 
 function message(tokens: Tokens, name: string): Message {

@@ -36,7 +36,7 @@ export function printProto(file: ProtoFile): string {
 function declarations({ messages, enums, extensions }: Scope, syntax: Syntax): string[][] {
   return [
     [
-      ...messages.map((one) => `message ${one.name} ${messageBody(one, syntax)}`),
+      ...messages.map((one) => `${prefix(one.visibility)}message ${one.name} ${messageBody(one, syntax)}`),
       ...enums.map((one) => enumeration(one, syntax))
     ],
     [...groupBy(extensions, ({ extendee }) => extendee)].map(
@@ -66,7 +66,7 @@ function field({ label, type, keyType, name, number, options, group }: Field, sy
 
 function enumeration(type: Enum, syntax: Syntax): string {
   const values = type.values.map(({ name, number, options }) => `${name} = ${number}${bracketOptions(options)};`)
-  return `enum ${type.name} ${block(reservedLines(type, ENUM_NUMBER_MAX, syntax), [...optionLines(type.options), ...values])}`
+  return `${prefix(type.visibility)}enum ${type.name} ${block(reservedLines(type, ENUM_NUMBER_MAX, syntax), [...optionLines(type.options), ...values])}`
 }
 
 const service = ({ name, options, methods }: Service): string =>

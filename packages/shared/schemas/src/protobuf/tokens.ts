@@ -33,6 +33,16 @@ export class Tokens {
     return token
   }
 
+  /** Returns the next `count` tokens after the current token, without consuming them. */
+  peek(count: number): string[] {
+    const [current, start] = [this.current, this.#start]
+    this.next()
+    const tokens = Array.from({ length: count }, () => this.next())
+    this.current = current
+    this.#start = start
+    return tokens
+  }
+
   take(token: string): boolean {
     if (this.current !== token) return false
     this.next()

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import { formatSchema } from '../../src/engine.ts'
-import { avro, factsOf, record, refusalOf, valueOf } from '../support.ts'
+import { avro, codecOf, factsOf, faultOf, record, refusalOf, valueOf } from '../support.ts'
 
 const field = (type: unknown, more = {}) => record([{ name: 'a', type, ...more }])
 
@@ -31,11 +31,49 @@ describe('Avro schemas', () => {
     expect(valueOf(formatSchema(referring, 'resolved'))).toBe(whole.text)
   })
 
+  const state = { type: 'enum', name: 'State', symbols: ['A'] }
+  const pair = (a: unknown, b: unknown) =>
+    record([
+      { name: 'a', type: a },
+      { name: 'b', type: b }
+    ])
+
+  test.each<[string, unknown, unknown]>([
+    ['comments', '/* a */ {"type": // b\n"int", "doc": "c // d"}', { type: 'int', doc: 'c // d' }],
+    ['a byte order mark', '\ufeff"int"', 'int'],
+    ['a type that is used before its definition', pair(['null', 'State'], state), pair(['null', state], 'State')],
+    ['a repeated definition', pair(state, { ...state, doc: 'd' }), pair(state, 'State')],
+    ['a quoted default of a double', field('double', { default: '1.5' }), field('double', { default: 1.5 })]
+  ])('may have %s', (_, schema, stored) => {
+    expect(JSON.parse(factsOf(avro(schema)).text)).toEqual(stored)
+  })
+
+  test.each<[unknown, unknown, number[]]>([
+    [['string', 'null'], null, [2]],
+    [['null', 'string'], 'a', [2, 2, 97]],
+    [{ type: 'fixed', name: 'F', size: 3 }, 'a', [97, 0, 0]],
+    [{ type: 'fixed', name: 'F', size: 1 }, 'ab', [97]],
+    ['bytes', '€', [2, 63]]
+  ])('a field of type %j may have the default %j, which is encoded as in Java', (type, value, bytes) => {
+    const source = avro(field(type, { default: value }))
+    expect(factsOf(source).text).toBe(source.text)
+    expect([...valueOf(codecOf(source).encode('{}')).bytes]).toEqual(bytes)
+  })
+
+  test('an enum field may have an unknown symbol as its default, but then a record must include the field', () => {
+    const source = avro(field(state, { default: 'B' }))
+    expect(factsOf(source).text).toBe(source.text)
+    expect(faultOf(codecOf(source).encode('{}')).message).toBe(
+      'The value at /a is missing, and its default must be one of A, but is "B".'
+    )
+  })
+
   test.each<[string, unknown]>([
     ['is not JSON', '{'],
     ['7 is not a type', '7'],
     ['"Item" is not defined', field('Item')],
     ['defined twice', field(record([]))],
+    ['is not JSON', '"int" /* unterminated'],
     ['two fields named a', record([...field('int').fields, ...field('int').fields])],
     ['the type int twice', ['int', 'int']],
     ['another union', [['int']]],
@@ -49,7 +87,8 @@ describe('Avro schemas', () => {
   test.each<[string, object]>([
     ['"a-b" is not a valid name', record([], { namespace: 'a-b' })],
     ['does not match its type int', field('int', { default: 2 ** 31 })],
-    ['Put the type of the default first', field(['string', 'null'], { default: null })],
+    ['does not match any type of its union (string, null)', field(['string', 'null'], { default: 5 })],
+    ['does not match any type of its union (null, double)', field(['null', 'double'], { default: 'NaN' })],
     ['does not match its type Order', field('Order', { default: {} })],
     ['not one of its symbols', { type: 'enum', name: 'E', symbols: ['A'], default: 'B' }]
   ])('a new schema is rejected with the error "%s", but a stored one is accepted', (reason, schema) => {

@@ -20,7 +20,7 @@ describe('the schema process', () => {
 
   test('aborts a pattern with catastrophic backtracking', async () => {
     const service = new SchemaProcess(entry, { deadlineMs: 200 })
-    const outcomes = await service.encode(json({ pattern: '^(a+)+$' }), [`"${'a'.repeat(60)}b"`, '"a"'])
+    const outcomes = await service.encode(json({ pattern: '^(?=a)(a+)+$' }), [`"${'a'.repeat(60)}b"`, '"a"'])
     expect(outcomes.map((outcome) => faultOf(outcome).kind)).toEqual(['limit', 'limit'])
     await service.close()
   })

@@ -77,6 +77,22 @@ describe('JSON Schema compatibility', () => {
       { contains: a, minContains: 2 },
       { contains: a }
     ],
+    [
+      'extend a tuple with the type of its unevaluated items',
+      'yes / yes',
+      { prefixItems: [b], unevaluatedItems: a },
+      { prefixItems: [b, a], unevaluatedItems: a }
+    ],
+    [
+      'shorten a tuple whose unevaluated items have another type',
+      'no / no',
+      { prefixItems: [a, b], unevaluatedItems: a },
+      { prefixItems: [a], unevaluatedItems: a }
+    ],
+    ['tighten additionalItems without a tuple', 'no / yes', { additionalItems: {} }, { additionalItems: b }],
+    ['change the type of a dependent schema', 'no / no', { dependencies: { x: a } }, { dependencies: { x: b } }],
+    ['require a property that is not declared', 'no / yes', open({ a }), open({ a }, 'x')],
+    ['add a format', 'yes / yes', a, { ...a, format: 'date' }],
     ['title and $id', 'yes / yes', { ...a, title: 'A', $id: 'a' }, { ...a, title: 'B', $id: 'b' }],
     ['change description and default', 'yes / yes', a, { ...a, description: 'd', default: '' }],
     ['widen a recursive type', 'yes / no', tree(b), tree({ type: 'number' })]

@@ -14,6 +14,11 @@ describe('Protobuf compatibility', () => {
     ['move one field into a new oneof', 'yes / yes', a, `oneof o { ${a} }`],
     ['move several fields into a new oneof', 'no / yes', a + b, `oneof o { ${a + b} }`],
     ['move one field into an existing oneof', 'no / yes', `${a} oneof o { ${b} }`, `oneof o { ${a + b} }`],
+    ['rename a oneof', 'yes / yes', `oneof o { ${a + b} }`, `oneof p { ${a + b} }`],
+    ['rename a oneof and remove one of its fields', 'no / yes', `oneof o { ${a + b} }`, `oneof p { ${a} }`],
+    ['dissolve a oneof and remove one of its fields', 'no / yes', `oneof o { ${a + b} }`, a],
+    ['replace all fields of a oneof', 'no / no', `oneof o { ${a} }`, `oneof o { ${b} }`],
+    ['remove a whole oneof', 'yes / yes', `oneof o { ${a + b} }`, ''],
     ['add a message', 'yes / no', '', 'message I {}'],
     ['remove a message', 'no / yes', 'message I {}', ''],
     ['add an enum', 'yes / yes', '', 'enum F { X = 0; }'],
@@ -55,6 +60,35 @@ describe('Protobuf compatibility', () => {
     expect(verdictOf(using('int32'), using('string'), 'FULL').messages).toEqual([
       expect.stringMatching(/^The field I.a is int32 in version 1 and string in the new schema. Keep its type/)
     ])
+  })
+
+  test('a message type can move to another package if its name and its fields still match', () => {
+    const using = (scope: string, fields: string, name = 'I') =>
+      proto3(`import "i.proto"; message M { ${scope}.O.${name} i = 1; }`, {
+        'i.proto': `syntax = "proto3"; package ${scope}; message O { message ${name} { ${fields} } }`
+      })
+    expect(verdictOf(using('v1', a), using('x.v2', a + b))).toEqual({
+      compatible: true,
+      messages: [],
+      warnings: [expect.stringContaining('is v1.O.I in version 1 and x.v2.O.I in the new schema')]
+    })
+    expect(directions(using('v1', a), using('v2', 'string a = 1;'))).toBe('no / no')
+    expect(directions(using('v1', a), using('v2', a, 'J'))).toBe('no / no')
+    expect(directions(using('v1', a), proto3(`message M { O.I i = 1; } message O { message I { ${a} } }`))).toBe(
+      'yes / no'
+    )
+  })
+
+  test('the features of an edition are compared with the equivalent proto2 declarations', () => {
+    const edition = (fields: string, header = '') => proto(`edition = "2024"; ${header} message M { ${fields} }`)
+    const delimited = 'option features.message_encoding = DELIMITED;'
+    const required = edition('int32 a = 1 [features = { field_presence: LEGACY_REQUIRED }];')
+    const group = proto('message M { optional group G = 1 {} }')
+    expect(directions(edition(''), required)).toBe('no / no')
+    expect(directions(proto(`message M { required ${a} }`), required)).toBe('yes / yes')
+    expect(directions(group, edition('G g = 1; message G {}', delimited))).toBe('yes / yes')
+    expect(directions(group, edition('G g = 1; message G {}'))).toBe('no / no')
+    expect(directions(edition('map<bool, M> m = 1;'), edition('map<bool, M> m = 1;', delimited))).toBe('yes / yes')
   })
 
   test.each([

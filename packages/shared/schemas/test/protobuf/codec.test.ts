@@ -28,6 +28,27 @@ describe('Protobuf payloads', () => {
     })
   })
 
+  test('the only nested message is decoded whether or not its index counts map entries', () => {
+    const withMap = codecOf(proto3('message A { map<bool, B> m = 1; message B { int32 b = 1; } }'))
+    const textAt = (index: number) => valueOf(withMap.decode({ bytes: Uint8Array.of(8, 5), indexes: [0, index] }))
+    expect([textAt(0), textAt(1)]).toEqual(['{"b":5}', '{"b":5}'])
+  })
+
+  test('the features of edition 2024 determine the encoding', () => {
+    const edition = codecOf(
+      proto(`edition = "2024"; import option "unregistered.proto"; option features.message_encoding = DELIMITED;
+      export message A {
+        int32 a = 1; int32 b = 2 [features.field_presence = IMPLICIT]; repeated int32 c = 3;
+        repeated int32 d = 4 [features.repeated_field_encoding = EXPANDED]; B e = 5; map<int32, B> f = 6;
+        local message B { int32 x = 1; }
+      }`)
+    )
+    const text = '{"a":0,"b":0,"c":[1,2],"d":[1,2],"e":{"x":1},"f":{"1":{"x":2}}}'
+    const payload = valueOf(edition.encode(text))
+    expect(Buffer.from(payload.bytes).toString('hex')).toBe('08001a020102200120022b08012c3206080112020802')
+    expect(valueOf(edition.decode(payload))).toBe(text)
+  })
+
   test('the error says which part of a payload does not match the schema', () => {
     expect(faultOf(codec.encode('{"id":1}')).message).toContain('unknown field: "id"')
     expect(faultOf(codec.encode('{}', { message: 'Sale' })).message).toContain('It has shop.Order, shop.Box')

@@ -31,7 +31,9 @@ const texts = {
       repeated group Line = 3 { optional double d = 1 [default = 1e-3]; }
       extensions 100 to 199;
     }`,
-  'an edition': 'edition = "2023"; message A { reserved b; int32 a = 1 [features = { field_presence: IMPLICIT }]; }'
+  'an edition': 'edition = "2023"; message A { reserved b; int32 a = 1 [features = { field_presence: IMPLICIT }]; }',
+  'edition 2024': `edition = "2024"; import public "google/protobuf/any.proto"; import option "x.proto";
+    export message A { local enum E { Z = 0; } }`
 }
 
 describe('base64 descriptors', () => {
@@ -64,6 +66,21 @@ describe('base64 descriptors', () => {
     file.messageType[0].nestedType.reverse()
     const stored = factsOf(sent(FileDescriptorProto.fromObject(file))).text
     expect(factsOf(proto(stored)).messageNames.get('0.1')).toBe('A.B')
+  })
+
+  test('a normalized text has no map entries if its sender does not count them in message indexes', () => {
+    const entry = 'message MEntry { option map_entry = true; bool key = 1; A value = 2; }'
+    const source = proto3(`message A { repeated MEntry m = 1; ${entry} message B {} message C {} }`)
+    const stored = factsOf(source, { normalize: true, skipsMapEntries: true }).text
+    expect(stored).toContain('map<bool, .A> m = 1;')
+    expect(factsOf(proto(stored)).messageNames.get('0.1')).toBe('A.C')
+    expect(factsOf(source, { normalize: true }).text).toContain('message MEntry')
+  })
+
+  test('a synthetic oneof does not reuse the name of a field', () => {
+    expect(
+      described(proto3('message A { optional A a = 1; optional A _b = 2; A _a = 3; }'))['messageType']
+    ).toMatchObject([{ oneofDecl: [{ name: 'X_a' }, { name: 'X_b' }] }])
   })
 
   test('a reference can also be a descriptor', () => {

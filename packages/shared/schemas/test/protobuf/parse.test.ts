@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
+import { inspectSchema } from '../../src/inspect.ts'
 import { builtInTexts } from '../../src/protobuf/built-in-texts.ts'
 import { codecOf, factsOf, proto, proto3, refusalOf } from '../support.ts'
 
@@ -52,6 +53,12 @@ describe('Protobuf schemas', () => {
     ['nested deeper', `option a = ${'['.repeat(10_000)}`]
   ])('are rejected with the error "%s"', (reason, body) => {
     expect(refusalOf(proto3(body))).toContain(reason)
+  })
+
+  test('a lookup names the unknown import that may define a missing type', () => {
+    expect(inspectSchema(proto3('import "b.proto"; message A { B b = 1; }'), { stored: true })).toMatchObject({
+      error: { message: expect.stringContaining('The import "b.proto" is unknown') }
+    })
   })
 
   test('text that is valid base64 is rejected if it is not a descriptor', () => {
