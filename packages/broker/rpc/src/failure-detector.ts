@@ -1,4 +1,5 @@
 import type { BrokerEpoch, BrokerId } from '@gregor/base'
+import { RoundTrip } from './round-trip.ts'
 
 /** Live peers send a message at least this often. Heartbeats are due every 200 ms, but timers are batched. */
 const USUAL_GAP_MS = 300
@@ -17,6 +18,10 @@ const GAP_MS_MAX = 10_000
  * within this interval after the end of the previous gap.
  */
 const OUTAGE_MS = 3_000
+/** Opening a connection with TLS and getting the first response takes this many round trips. */
+const ROUND_TRIPS_PER_TIMEOUT = 4
+/** The usual timeouts already cover a shorter round trip. A longer one is caused by load, which `slowness` covers. */
+const addedRoundTripMs = { least: 10, most: 250 }
 
 /**
  * Estimates how slow each peer is, so that a slow peer is not mistaken for a dead one. Liveness timeouts are multiplied
@@ -27,6 +32,8 @@ const OUTAGE_MS = 3_000
  */
 export class FailureDetector {
   readonly #peers = new Map<BrokerId, Peer>()
+  /** Kept apart from `#peers`, because a restart does not change the distance to a peer. */
+  readonly #roundTrips = new Map<BrokerId, RoundTrip>()
   #delayMs = 0
 
   /**
@@ -79,6 +86,29 @@ export class FailureDetector {
   slowness(peer: BrokerId, nowMs: number): number {
     const gapMs = this.#peers.get(peer)?.gaps.longest(nowMs) ?? 0
     return Math.min(Math.max(1 + this.#delayMs / DOUBLING_DELAY_MS, gapMs / USUAL_GAP_MS), SLOWNESS_MAX)
+  }
+
+  /** Called with the time between a message to the peer and its response. */
+  measured(peer: BrokerId, roundTripMs: number, nowMs: number): void {
+    if (!this.#roundTrips.has(peer)) this.#roundTrips.set(peer, new RoundTrip())
+    this.#roundTrips.get(peer)!.note(roundTripMs, nowMs)
+  }
+
+  /** The round-trip time in milliseconds to each peer, or undefined for a peer that has not been measured lately. */
+  roundTrips(nowMs: number): Map<BrokerId, number | undefined> {
+    return new Map(Array.from(this.#roundTrips, ([peer, trip]) => [peer, trip.isCurrent(nowMs) ? trip.ms : undefined]))
+  }
+
+  /** Returns the time that is added to each of the peer's timeouts because of its distance. */
+  marginMs(peer: BrokerId): number {
+    const roundTripMs = this.#roundTrips.get(peer)?.ms ?? 0
+    const { least, most } = addedRoundTripMs
+    return roundTripMs < least ? 0 : ROUND_TRIPS_PER_TIMEOUT * Math.min(roundTripMs, most)
+  }
+
+  /** Extends a timeout that suits a nearby, idle peer by this peer's slowness and distance. */
+  timeoutMs(peer: BrokerId, usualMs: number, nowMs: number): number {
+    return usualMs * this.slowness(peer, nowMs) + this.marginMs(peer)
   }
 
   /** True if there are other peers and all of them have been silent since `sinceMs`. This suggests a local problem. */

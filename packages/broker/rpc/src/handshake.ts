@@ -12,6 +12,7 @@ export interface Greeting {
   readonly toNodeId: number
   readonly features?: string | undefined
   readonly directoryId?: string | undefined
+  readonly rack?: string | undefined
 }
 
 /** The placeholder node id for an address whose node is not known yet. */
@@ -23,7 +24,9 @@ export const greetingHeaders = {
   incarnationId: 'gregor-incarnation-id',
   toNodeId: 'gregor-to-node-id',
   features: 'gregor-features',
-  directoryId: 'gregor-directory-id'
+  directoryId: 'gregor-directory-id',
+  /** In Base64, because a header can hold only ASCII. */
+  rack: 'gregor-rack'
 } as const
 
 /** Parses the handshake headers. Returns undefined if a header is missing or a node id is malformed. */
@@ -34,7 +37,9 @@ export function parseGreeting(header: (name: string) => string | undefined): Gre
   const incarnationId = header(greetingHeaders.incarnationId)
   if (fromNodeId === undefined || toNodeId === undefined || incarnationId === undefined) return undefined
   const [clusterId = '', features] = [header(greetingHeaders.clusterId), header(greetingHeaders.features)]
-  return { clusterId, fromNodeId, incarnationId, toNodeId, features, directoryId: header(greetingHeaders.directoryId) }
+  const [directoryId, encodedRack] = [header(greetingHeaders.directoryId), header(greetingHeaders.rack)]
+  const rack = encodedRack === undefined ? undefined : Buffer.from(encodedRack, 'base64').toString()
+  return { clusterId, fromNodeId, incarnationId, toNodeId, features, directoryId, rack }
 }
 
 function parseNodeId(text: string | undefined): number | undefined {
@@ -47,9 +52,13 @@ function parseNodeId(text: string | undefined): number | undefined {
  * the id from the quorum.
  */
 export function checkGreeting(greeting: Greeting | undefined, self: LocalIdentity): Result<PeerIdentity, string> {
-  if (greeting === undefined)
-    return err(`node ${self.nodeId} received no valid handshake: the caller is not a Gregor node`)
-  const { clusterId, fromNodeId, incarnationId, toNodeId, features, directoryId } = greeting
+  if (greeting === undefined) {
+    const required = [greetingHeaders.fromNodeId, greetingHeaders.toNodeId, greetingHeaders.incarnationId].join(', ')
+    return err(
+      `node ${self.nodeId} received no valid handshake: the caller is not a Gregor node (required headers: ${required})`
+    )
+  }
+  const { clusterId, fromNodeId, incarnationId, toNodeId, features, directoryId, rack } = greeting
   const own = self.clusterId()
   if (clusterId !== '' && own !== '' && clusterId !== own) {
     return err(
@@ -66,5 +75,5 @@ export function checkGreeting(greeting: Greeting | undefined, self: LocalIdentit
   if (fromNodeId === self.nodeId && incarnationId !== self.incarnationId) {
     return err(`two processes use node id ${self.nodeId}: give each its own node.id`)
   }
-  return ok({ nodeId: fromNodeId, incarnationId, features, directoryId })
+  return ok({ nodeId: fromNodeId, incarnationId, features, directoryId, rack })
 }

@@ -36,4 +36,6 @@ export interface PeerIdentity {
   readonly features?: string | undefined
   /** The `directory.id` of the peer's metadata log. Undefined if the peer's software version does not send it. */
   readonly directoryId?: string | undefined
+  /** The peer's `broker.rack`. The metadata has no rack for a node that is only a controller. */
+  readonly rack?: string | undefined
 }

@@ -44,6 +44,7 @@ export interface LocalIdentity {
   readonly features?: string
   /** The `directory.id` that identifies this process as a member of the quorum. */
   readonly directoryId?: string
+  readonly rack?: string | undefined
 }
 
 export interface PeerAddress {

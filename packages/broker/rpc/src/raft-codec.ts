@@ -66,12 +66,28 @@ function fromWire(wire: WireMessage): RaftWireMessage {
   const { from, to, term } = wire
   const envelope = { from, to, term }
   if (wire.append !== undefined) {
-    const { prevIndex, prevTerm, commit, entries } = wire.append
-    return { type: 'append', ...envelope, prevIndex, prevTerm, entries: entries.map(entryFromWire), commit }
+    const { prevIndex, prevTerm, commit, leader } = wire.append
+    const entries = wire.append.entries.map(entryFromWire)
+    return {
+      type: 'append',
+      ...envelope,
+      prevIndex,
+      prevTerm,
+      entries,
+      commit,
+      ...(leader !== undefined && { leader })
+    }
   }
   if (wire.appendResponse !== undefined) return { type: 'appendResponse', ...envelope, ...wire.appendResponse }
-  if (wire.heartbeat !== undefined) return { type: 'heartbeat', ...envelope, ...wire.heartbeat }
-  if (wire.heartbeatResponse !== undefined) return { type: 'heartbeatResponse', ...envelope, ...wire.heartbeatResponse }
+  if (wire.heartbeat !== undefined) {
+    const { commit, context, leader, relayTo } = wire.heartbeat
+    const relaying = { ...(leader !== undefined && { leader }), ...(relayTo.length > 0 && { relayTo }) }
+    return { type: 'heartbeat', ...envelope, commit, context, ...relaying }
+  }
+  if (wire.heartbeatResponse !== undefined) {
+    const { context, relayed } = wire.heartbeatResponse
+    return { type: 'heartbeatResponse', ...envelope, context, ...(relayed.length > 0 && { relayed }) }
+  }
   if (wire.preVote !== undefined) {
     const { lastIndex, lastTerm } = wire.preVote
     return { type: 'preVote', ...envelope, lastIndex, lastTerm }

@@ -103,3 +103,17 @@ test('can tell whether only one peer is silent or all peers are', () => {
   // A peer that has been down for a long time does not indicate a local problem.
   expect(detector.othersAreSilent(peer, 60_000)).toBe(false)
 })
+
+test.each([
+  [2, 600],
+  [80, 920],
+  [5_000, 1_600]
+])(
+  'a round trip of %d ms extends a timeout of 600 ms to %d ms, also after the peer restarts',
+  (roundTripMs, timeoutMs) => {
+    const detector = new FailureDetector()
+    detector.measured(BrokerId(2), roundTripMs, 0)
+    detector.registered(BrokerId(2), BrokerEpoch(7))
+    expect([2, 3].map((peer) => detector.timeoutMs(BrokerId(peer), 600, 0))).toEqual([timeoutMs, 600])
+  }
+)

@@ -54,6 +54,17 @@ describe('Raft messages on the wire', () => {
     )
   })
 
+  test('the fields of relayed messages round-trip, including node id 0', () => {
+    const envelope = { from: 1, to: 2, term: 3 }
+    const messages: RaftWireMessage[] = [
+      { type: 'append', ...envelope, prevIndex: 4, prevTerm: 3, entries: [], commit: 4, leader: 0 },
+      { type: 'heartbeat', ...envelope, commit: 4, context: 0, leader: 0 },
+      { type: 'heartbeat', ...envelope, commit: 4, context: 0, relayTo: [0, 1_000] },
+      { type: 'heartbeatResponse', ...envelope, context: 0, relayed: [{ id: 0, match: 2 ** 40 }] }
+    ]
+    expect(decodeRaftBatch(encodeRaftBatch(messages))).toEqual(messages)
+  })
+
   test('snapshot chunks round-trip', () => {
     const snapshot = fc.record({ index: position, term: position, confState, data: bytes })
     const envelope = { type: fc.constant('snapshot' as const), from: nodeId, to: nodeId, term: position }

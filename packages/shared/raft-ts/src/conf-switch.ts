@@ -4,6 +4,7 @@ import { invariant } from './invariant.ts'
 import { isJoint, isVoter, membersOf } from './membership.ts'
 import { Progress } from './progress.ts'
 import { proposeConfChange } from './proposals.ts'
+import { assignRelays } from './relay-assignment.ts'
 import { advanceCommit, broadcastAppend, sendAppend } from './replication.ts'
 import { becomeFollower } from './roles.ts'
 import { askToCampaign, endTransfer } from './transfer.ts'
@@ -64,6 +65,7 @@ function reconcileMembers(core: Core, leader: LeaderState): void {
   const members = membersOf(core.conf)
   for (const id of leader.progress.keys()) if (!members.includes(id)) leader.progress.delete(id)
   if (!core.conf.voters.includes(leader.transferee)) endTransfer(leader)
+  assignRelays(core, leader)
   if (advanceCommit(core, leader)) broadcastAppend(core, leader)
   for (const id of members) {
     if (leader.progress.has(id)) continue

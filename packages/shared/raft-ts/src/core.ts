@@ -10,6 +10,8 @@ import { type ConfChange, type ConfState, type NodeId, noNode, type ReadState } 
 
 interface FollowerState {
   readonly role: 'follower'
+  /** The learners to which this member relays committed entries. */
+  relayTo?: ReadonlyMap<NodeId, Progress>
 }
 
 /** The state of a member that is collecting votes in a pre-vote (`preCandidate`) or in a real election. */
@@ -33,6 +35,10 @@ export interface LeaderState {
   transferee: NodeId
   /** Ticks since the transfer started. */
   transferElapsed: number
+  /** The learners that each voter is asked to serve. */
+  relays: ReadonlyMap<NodeId, ReadonlySet<NodeId>>
+  /** The commit index at each of the latest ticks, oldest first. */
+  readonly recentCommits: number[]
 }
 
 type RoleState = FollowerState | CandidateState | LeaderState
@@ -78,6 +84,9 @@ export interface Core {
   electionTimeout: number
   /** Multiplies the timeouts for detecting an unresponsive leader or quorum (`RaftNode.setPatience`). */
   patience: number
+  /** Whether this member asks voters to relay entries while it is the leader (`RaftNode.setRelaying`). */
+  relaying: boolean
+  siteOf: (id: NodeId) => string | undefined
   /**
    * The reads that were forwarded to the leader, keyed by message token. Each entry holds the caller's context and the
    * number of ticks until the read expires.

@@ -1,5 +1,6 @@
 import { type Core, send } from './core.ts'
 import type { AppendMessage, HeartbeatMessage, SnapshotMessage } from './message.ts'
+import { relayHeartbeat } from './relay.ts'
 import type { NodeId } from './types.ts'
 
 /** Appends the entries after the common prefix (Raft §5.3), or responds with a hint about where the logs may match. */
@@ -38,7 +39,7 @@ export function handleHeartbeat(core: Core, message: HeartbeatMessage): void {
   const { from, commit, context } = message
   if (commit > core.log.lastIndex()) refuse(core, from, { index: commit, term: message.term })
   else if (core.log.lastTerm() === message.term) core.log.commitTo(commit)
-  send(core, { type: 'heartbeatResponse', to: from, context })
+  send(core, { type: 'heartbeatResponse', to: from, context, ...relayHeartbeat(core, message) })
 }
 
 /** Replaces the log with the snapshot (Raft §7), unless the log already covers the snapshot. */

@@ -5,7 +5,16 @@ import type { AppendResponseMessage, HeartbeatResponseMessage, RaftMessage } fro
 import type { Progress } from './progress.ts'
 import { reachedByQuorum } from './quorum.ts'
 import { handleReadIndex, releaseReads } from './read-index.ts'
-import { advanceCommit, broadcastAppend, broadcastHeartbeat, sendAppend, sendEntries } from './replication.ts'
+import { handleRelayReport, tickRelays } from './relay-assignment.ts'
+import {
+  advanceCommit,
+  broadcastAppend,
+  broadcastHeartbeat,
+  handleRejection,
+  sendAppend,
+  sendEntries,
+  settle
+} from './replication.ts'
 import { becomeFollower } from './roles.ts'
 import { continueTransfer, tickTransfer } from './transfer.ts'
 import { type NodeId, noNode } from './types.ts'
@@ -49,21 +58,8 @@ type AppendResponse = Response<AppendResponseMessage>
 
 function handleAppendResponse(core: Core, leader: LeaderState, { message, progress }: AppendResponse): void {
   if (message.index > core.log.lastIndex()) return
-  if (message.reject) handleRejection(core, { message, progress })
+  if (message.reject) handleRejection(core, message, progress)
   else handleAcceptance(core, leader, { message, progress })
-}
-
-/**
- * The logs diverge before the rejected index. An entry cannot match if its term is higher than the hint's, so the
- * leader skips such entries (the optimization at the end of Raft §5.3).
- */
-function handleRejection(core: Core, { message, progress }: AppendResponse): void {
-  const { hintIndex, hintTerm } = message
-  const hint = hintTerm > 0 ? core.log.lastOfTerm({ index: hintIndex, term: hintTerm }).index : hintIndex
-  const isNews = progress.rejected(message.index, hint)
-  // This is most likely a stale response. However, it is also possible that the member has lost its log and is now
-  // rejecting entries that it previously acknowledged. Send another append to find out.
-  if (isNews || progress.state === 'replicate') sendAppend(core, message.from, progress)
 }
 
 function handleAcceptance(core: Core, leader: LeaderState, { message, progress }: AppendResponse): void {
@@ -76,12 +72,6 @@ function handleAcceptance(core: Core, leader: LeaderState, { message, progress }
   continueTransfer(core, leader, from)
 }
 
-/** Resumes replication. The member's log is correct up to its match index, no matter which snapshot it installed. */
-function settle(core: Core, progress: Progress): void {
-  if (progress.state === 'replicate') progress.freeInflight()
-  else if (progress.state === 'probe' || progress.match + 1 >= core.log.firstIndex()) progress.becomeReplicate()
-}
-
 function handleHeartbeatResponse(
   core: Core,
   leader: LeaderState,
@@ -89,6 +79,7 @@ function handleHeartbeatResponse(
 ): void {
   progress.readRound = Math.max(progress.readRound, message.context)
   releaseReads(core, leader)
+  handleRelayReport(core, leader, message)
   // The member is alive, so retry appends that appear to be lost.
   progress.paused = false
   if (progress.match < core.log.lastIndex() || progress.state === 'probe') sendAppend(core, message.from, progress)
@@ -108,6 +99,7 @@ export function tickLeader(core: Core, leader: LeaderState): void {
     }
   }
   maybeLeaveJoint(core)
+  tickRelays(core, leader)
   if (core.heartbeatElapsed >= core.config.heartbeatTicks) broadcastHeartbeat(core, leader)
 }
 

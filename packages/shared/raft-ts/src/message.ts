@@ -47,8 +47,14 @@ export interface VoteResponseMessage extends Envelope, CommitHint {
   readonly granted: boolean
 }
 
+/** The part of a message that a voter sets if it relays the message to a learner (`RaftNode.setRelaying`). */
+interface Relayed {
+  /** The leader on whose behalf the message is sent. If this is absent, the sender is the leader. */
+  readonly leader?: NodeId
+}
+
 /** AppendEntries (Raft §5.3): `entries` follow the entry (prevIndex, prevTerm). */
-export interface AppendMessage extends Envelope {
+export interface AppendMessage extends Envelope, Relayed {
   readonly type: 'append'
   readonly prevIndex: number
   readonly prevTerm: number
@@ -70,15 +76,19 @@ export interface AppendResponseMessage extends Envelope {
 }
 
 /** Asserts leadership. `context` is the leader's latest read round, which the response echoes (thesis §6.4). */
-export interface HeartbeatMessage extends Envelope {
+export interface HeartbeatMessage extends Envelope, Relayed {
   readonly type: 'heartbeat'
   readonly commit: number
   readonly context: number
+  /** The learners to which the receiver should relay committed entries until the next heartbeat. */
+  readonly relayTo?: readonly NodeId[]
 }
 
 export interface HeartbeatResponseMessage extends Envelope {
   readonly type: 'heartbeatResponse'
   readonly context: number
+  /** The learners that have responded to this relay since the previous heartbeat, and how much of the log they have. */
+  readonly relayed?: readonly { readonly id: NodeId; readonly match: number }[]
 }
 
 /** InstallSnapshot (Raft §7). The response is an appendResponse. */

@@ -1,5 +1,5 @@
 import { SizedQueue } from './sized-queue.ts'
-import type { ProgressState } from './types.ts'
+import { type NodeId, noNode, type ProgressState } from './types.ts'
 
 export interface FlowLimits {
   readonly inflightMessagesMax: number
@@ -26,6 +26,8 @@ export class Progress {
   /** True if the member has responded since the last quorum check. New members start out as active. */
   active = true
   ticksSinceHeard = 0
+  /** The voter that currently serves this learner, or noNode. The leader sends nothing while there is one. */
+  relay: NodeId = noNode
   /** The latest read round that the member has acknowledged. */
   readRound = 0
   /** The highest commit index sent to the member. */
@@ -69,7 +71,7 @@ export class Progress {
   }
 
   isPaused(): boolean {
-    return this.paused || this.state === 'snapshot'
+    return this.paused || this.state === 'snapshot' || this.relay !== noNode
   }
 
   /** Whether an in-flight limit has been reached. If so, only empty appends may be sent. */

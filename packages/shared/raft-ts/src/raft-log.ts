@@ -72,11 +72,6 @@ export class RaftLog {
     return last.term > lastTerm || (last.term === lastTerm && last.index >= this.lastIndex())
   }
 
-  /** Returns as many entries as fit in `bytesMax`, starting at `from`. Returns at least one entry if there are any. */
-  from(from: number, bytesMax: number): readonly Entry[] {
-    return this.slice(from, this.lastIndex() + 1, bytesMax)
-  }
-
   /** Returns the entries in the range [from, to), up to `bytesMax` bytes. Always returns at least one entry. */
   slice(from: number, to: number, bytesMax: number): readonly Entry[] {
     if (from >= to) return []

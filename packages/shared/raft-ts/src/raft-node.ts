@@ -8,6 +8,7 @@ import type { RaftMessage } from './message.ts'
 import { dropped, propose, proposeConfChange } from './proposals.ts'
 import { dropReads, startRead, tickReads } from './read-index.ts'
 import { hardStateOf, hasReady, type Ready, softStateOf, takeReady, type Reported } from './ready.ts'
+import { assignRelays, serveDirectly } from './relay-assignment.ts'
 import { acknowledgeOwnLog } from './replication.ts'
 import { startCore } from './start.ts'
 import { statusOf } from './status.ts'
@@ -102,6 +103,23 @@ export class RaftNode {
   }
 
   /**
+   * Sets whether this member, while it is the leader, asks the other voters to relay heartbeats and committed entries
+   * to their share of the learners. Enable this only if all members support it, and if the transport carries the
+   * `leader`, `relayTo` and `relayed` fields of messages. Disabled by default. If `siteOf` is given, a learner is
+   * served from its own site if that site has a voter.
+   */
+  setRelaying(relaying: boolean, siteOf: (id: NodeId) => string | undefined = () => undefined): void {
+    this.core.relaying = relaying
+    this.core.siteOf = siteOf
+  }
+
+  /** If a voter relays to the learner `id`, the leader sends that learner a message itself, which gets a response. */
+  contactDirectly(id: NodeId): void {
+    const progress = this.core.state.role === 'leader' ? this.core.state.progress.get(id) : undefined
+    if (progress !== undefined) serveDirectly(this.core, id, progress)
+  }
+
+  /**
    * Forgets the current leader, for example after losing the connection to it. This member can grant votes from then
    * on, and starts an election when its election timeout expires.
    */
@@ -116,6 +134,7 @@ export class RaftNode {
     if (this.core.state.role !== 'leader') return
     const progress = this.core.state.progress.get(id)
     if (progress?.state === 'replicate') progress.becomeProbe()
+    if (this.core.state.relays.has(id)) assignRelays(this.core, this.core.state)
   }
 
   /**

@@ -72,7 +72,9 @@ export function becomeLeader(core: Core): void {
     uncommitted: new SizedQueue(),
     reads: new PendingReads(),
     transferee: noNode,
-    transferElapsed: 0
+    transferElapsed: 0,
+    relays: new Map(),
+    recentCommits: []
   }
   core.state = leader
   leader.progress.get(core.id)?.becomeReplicate()

@@ -35,6 +35,8 @@ export function startCore(config: ResolvedConfig, { log: storage, applied }: Raf
     heartbeatElapsed: 0,
     electionTimeout: 0,
     patience: 1,
+    relaying: false,
+    siteOf: () => undefined,
     forwardedReads: new Map(),
     nextReadToken: config.random(READ_TOKEN_START_BELOW),
     messages: [],

@@ -3,10 +3,11 @@ import { handlePreVoteResponse, handleTimeoutNow, handleVoteRequest, handleVoteR
 import { handleAppend, handleHeartbeat, handleSnapshot } from './follower.ts'
 import { unreachable } from './invariant.ts'
 import { stepLeader } from './leader.ts'
-import type { RaftMessage } from './message.ts'
+import type { AppendMessage, HeartbeatMessage, RaftMessage, SnapshotMessage } from './message.ts'
 import { handleReadIndexResponse } from './read-index.ts'
+import { handleLearnerResponse, relayEntries } from './relay.ts'
 import { becomeFollower } from './roles.ts'
-import { noNode } from './types.ts'
+import { type NodeId, noNode } from './types.ts'
 
 /** Handles a message by applying the term rules (Raft §5.1) and then the rules of the current role. */
 export function step(core: Core, message: RaftMessage): void {
@@ -37,7 +38,7 @@ function enterNewerTerm(core: Core, message: RaftMessage): boolean {
     case 'append':
     case 'heartbeat':
     case 'snapshot':
-      becomeFollower(core, message.term, message.from)
+      becomeFollower(core, message.term, leaderOf(message))
       return true
     case 'voteResponse':
     case 'appendResponse':
@@ -71,10 +72,12 @@ function stepFollower(core: Core, message: RaftMessage): void {
   switch (message.type) {
     case 'append':
       hearLeader(core, message)
-      return handleAppend(core, message)
+      handleAppend(core, message)
+      return relayEntries(core)
     case 'heartbeat':
       hearLeader(core, message)
-      return handleHeartbeat(core, message)
+      handleHeartbeat(core, message)
+      return relayEntries(core)
     case 'snapshot':
       hearLeader(core, message)
       return handleSnapshot(core, message)
@@ -86,10 +89,11 @@ function stepFollower(core: Core, message: RaftMessage): void {
       return handleTimeoutNow(core, message)
     case 'readIndexResponse':
       return handleReadIndexResponse(core, message)
-    // These messages are meant for a leader, but this member is no longer the leader. Election messages have already
-    // been handled.
     case 'appendResponse':
     case 'heartbeatResponse':
+      return handleLearnerResponse(core, message)
+    // A read is meant for a leader, but this member is no longer the leader. Election messages have already been
+    // handled.
     case 'readIndex':
     case 'preVote':
     case 'vote':
@@ -100,7 +104,14 @@ function stepFollower(core: Core, message: RaftMessage): void {
 }
 
 /** This term already has a leader, so any campaign in it has failed. */
-function hearLeader(core: Core, { term, from }: RaftMessage): void {
-  if (core.state.role !== 'follower' || core.leaderId !== from) becomeFollower(core, term, from)
+function hearLeader(core: Core, message: LeaderMessage): void {
+  const leader = leaderOf(message)
+  if (core.state.role !== 'follower' || core.leaderId !== leader) becomeFollower(core, message.term, leader)
   else core.electionElapsed = 0
+}
+
+type LeaderMessage = AppendMessage | HeartbeatMessage | SnapshotMessage
+
+function leaderOf(message: LeaderMessage): NodeId {
+  return message.type === 'snapshot' ? message.from : (message.leader ?? message.from)
 }

@@ -72,11 +72,12 @@ const diskLosses: fc.WeightedArbitrary<Event>[] = [
   { weight: 3, arbitrary: fc.record({ type: is('replaceDisk'), side, amount: fc.nat(60) }) }
 ]
 
-const cluster = (members: number): fc.Arbitrary<SimClusterOptions> =>
+const cluster = (members: number, relays: boolean): fc.Arbitrary<SimClusterOptions> =>
   fc.record({
     seed: fc.nat(),
     voters: fc.integer({ min: 1, max: 5 }),
     members: fc.constant(members),
+    relays: fc.constant(relays),
     viewAhead: fc.boolean(),
     config: fc.record({
       electionTicks: fc.constant(electionTicks),
@@ -182,14 +183,15 @@ function runOnMember(
 
 interface Schedules {
   readonly members: number
+  readonly relays: boolean
   readonly events: fc.WeightedArbitrary<Event>[]
   /** Collects the situations that occur while faults are still being injected. */
   readonly seen: Set<Sight>
 }
 
-function holds({ members, events, seen }: Schedules): fc.IProperty<[SimClusterOptions, Event[]]> {
+function holds({ members, relays, events, seen }: Schedules): fc.IProperty<[SimClusterOptions, Event[]]> {
   const schedules = fc.array(fc.oneof(...events), { maxLength: 250, size: 'max' })
-  return fc.property(cluster(members), schedules, (options, schedule) => {
+  return fc.property(cluster(members, relays), schedules, (options, schedule) => {
     const group = new SimCluster(options)
     for (const event of schedule) run(group, event)
     for (const sight of group.invariants.seen) seen.add(sight)
@@ -207,6 +209,13 @@ describe('R1-R11 hold after every event of any fault schedule, and the group rec
     { name: 'with a fixed membership', members: 0, events: [], expected: fixed },
     { name: 'while the membership changes', members: memberCount, events: changes, expected: sights },
     {
+      name: 'while voters relay to learners and the membership changes',
+      members: memberCount,
+      relays: true,
+      events: [...changes, ...diskLosses],
+      expected: [...sights, 'a lost disk is replaced', 'an entry is relayed'] satisfies Sight[]
+    },
+    {
       name: 'B6 while members lose their disks and restart with new ones',
       members: memberCount,
       events: diskLosses,
@@ -220,9 +229,9 @@ describe('R1-R11 hold after every event of any fault schedule, and the group rec
     }
   ])(
     '$name',
-    ({ members, events, expected }) => {
+    ({ members, relays = false, events, expected }) => {
       const seen = new Set<Sight>()
-      const property = holds({ members, events: [...faults, ...works, ...events], seen })
+      const property = holds({ members, relays, events: [...faults, ...works, ...events], seen })
       expect(() => fc.assert(property, options)).not.toThrow()
       if (numRuns >= 100) expect(seen).toEqual(new Set(expected))
     },

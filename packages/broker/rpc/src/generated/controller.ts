@@ -273,6 +273,8 @@ export interface Heartbeat {
   readonly cordoned: boolean
   /** Sent once per session, while the controller is comparing replicas after a quorum recovery. */
   readonly logEnds: LogEnds | undefined
+  /** The time that the previous heartbeat on this session took to be answered, or 0. */
+  readonly roundTripMicros: number
 }
 export interface HeartbeatInput {
   readonly brokerEpoch?: number | undefined
@@ -281,6 +283,7 @@ export interface HeartbeatInput {
   readonly lacksRoom?: boolean | undefined
   readonly cordoned?: boolean | undefined
   readonly logEnds?: LogEndsInput | undefined
+  readonly roundTripMicros?: number | undefined
 }
 function sizeHeartbeat(message: HeartbeatInput): number {
   let size = 0
@@ -290,6 +293,7 @@ function sizeHeartbeat(message: HeartbeatInput): number {
   if (message.lacksRoom !== undefined && message.lacksRoom !== false) size += 1 + 1
   if (message.cordoned !== undefined && message.cordoned !== false) size += 1 + 1
   if (message.logEnds !== undefined) size += 1 + sizeNested(sizeLogEnds(message.logEnds))
+  if (message.roundTripMicros !== undefined && message.roundTripMicros !== 0) size += 1 + sizeSint64(message.roundTripMicros)
   return size
 }
 function writeHeartbeat(message: HeartbeatInput, writer: WireWriter): void {
@@ -312,6 +316,9 @@ function writeHeartbeat(message: HeartbeatInput, writer: WireWriter): void {
     writer.uint32(50).uint32(sizeLogEnds(message.logEnds))
     writeLogEnds(message.logEnds, writer)
   }
+  if (message.roundTripMicros !== undefined && message.roundTripMicros !== 0) {
+    writer.uint32(120).sint64(message.roundTripMicros)
+  }
 }
 function readHeartbeat(reader: Reader, end: number): Heartbeat {
   let brokerEpoch = 0
@@ -320,6 +327,7 @@ function readHeartbeat(reader: Reader, end: number): Heartbeat {
   let lacksRoom = false
   let cordoned = false
   let logEnds: LogEnds | undefined
+  let roundTripMicros = 0
   while (reader.pos < end) {
     const tag = reader.tag()
     switch (tag) {
@@ -341,12 +349,15 @@ function readHeartbeat(reader: Reader, end: number): Heartbeat {
       case 50:
         logEnds = readLogEnds(reader, readEnd(reader))
         break
+      case 120:
+        roundTripMicros = readSint64(reader)
+        break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { brokerEpoch, appliedIndex, wantShutdown, lacksRoom, cordoned, logEnds }
+  return { brokerEpoch, appliedIndex, wantShutdown, lacksRoom, cordoned, logEnds, roundTripMicros }
 }
 export const Heartbeat: Codec<Heartbeat, HeartbeatInput> = codec({ size: sizeHeartbeat, write: writeHeartbeat, read: readHeartbeat })
 
@@ -665,6 +676,12 @@ export interface CallRequest {
   readonly tierChange: TierChangeRequest | undefined
   /** Served by every broker that supports gregor.coordinator.version 1. */
   readonly misplacedState: MisplacedStateRequest | undefined
+  /** Served by every broker. Earlier versions respond with an error. */
+  readonly offsetLookups: OffsetLookupsRequest | undefined
+  /** A LinkChange, for the active controller. */
+  readonly linkChange: LinkMessage | undefined
+  /** A report or a command of a link. Served by every broker that supports gregor.version 4. */
+  readonly linkRequest: LinkMessage | undefined
 }
 export interface CallRequestInput {
   readonly alterPartition?: AlterPartitionRequestInput | undefined
@@ -676,6 +693,9 @@ export interface CallRequestInput {
   readonly brokerRequest?: BrokerRequestInput | undefined
   readonly tierChange?: TierChangeRequestInput | undefined
   readonly misplacedState?: MisplacedStateRequestInput | undefined
+  readonly offsetLookups?: OffsetLookupsRequestInput | undefined
+  readonly linkChange?: LinkMessageInput | undefined
+  readonly linkRequest?: LinkMessageInput | undefined
 }
 function sizeCallRequest(message: CallRequestInput): number {
   let size = 0
@@ -688,6 +708,9 @@ function sizeCallRequest(message: CallRequestInput): number {
   if (message.brokerRequest !== undefined) size += 1 + sizeNested(sizeBrokerRequest(message.brokerRequest))
   if (message.tierChange !== undefined) size += 1 + sizeNested(sizeTierChangeRequest(message.tierChange))
   if (message.misplacedState !== undefined) size += 2 + sizeNested(sizeMisplacedStateRequest(message.misplacedState))
+  if (message.offsetLookups !== undefined) size += 2 + sizeNested(sizeOffsetLookupsRequest(message.offsetLookups))
+  if (message.linkChange !== undefined) size += 2 + sizeNested(sizeLinkMessage(message.linkChange))
+  if (message.linkRequest !== undefined) size += 2 + sizeNested(sizeLinkMessage(message.linkRequest))
   return size
 }
 function writeCallRequest(message: CallRequestInput, writer: WireWriter): void {
@@ -727,6 +750,18 @@ function writeCallRequest(message: CallRequestInput, writer: WireWriter): void {
     writer.uint32(162).uint32(sizeMisplacedStateRequest(message.misplacedState))
     writeMisplacedStateRequest(message.misplacedState, writer)
   }
+  if (message.offsetLookups !== undefined) {
+    writer.uint32(170).uint32(sizeOffsetLookupsRequest(message.offsetLookups))
+    writeOffsetLookupsRequest(message.offsetLookups, writer)
+  }
+  if (message.linkChange !== undefined) {
+    writer.uint32(242).uint32(sizeLinkMessage(message.linkChange))
+    writeLinkMessage(message.linkChange, writer)
+  }
+  if (message.linkRequest !== undefined) {
+    writer.uint32(250).uint32(sizeLinkMessage(message.linkRequest))
+    writeLinkMessage(message.linkRequest, writer)
+  }
 }
 function readCallRequest(reader: Reader, end: number): CallRequest {
   let alterPartition: AlterPartitionRequest | undefined
@@ -738,51 +773,66 @@ function readCallRequest(reader: Reader, end: number): CallRequest {
   let brokerRequest: BrokerRequest | undefined
   let tierChange: TierChangeRequest | undefined
   let misplacedState: MisplacedStateRequest | undefined
+  let offsetLookups: OffsetLookupsRequest | undefined
+  let linkChange: LinkMessage | undefined
+  let linkRequest: LinkMessage | undefined
   while (reader.pos < end) {
     const tag = reader.tag()
     switch (tag) {
       case 10:
         alterPartition = readAlterPartitionRequest(reader, readEnd(reader))
-        allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = undefined
+        allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = linkChange = linkRequest = undefined
         break
       case 18:
         allocateProducerIds = readAllocateProducerIdsRequest(reader, readEnd(reader))
-        alterPartition = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = undefined
+        alterPartition = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = linkChange = linkRequest = undefined
         break
       case 26:
         forward = readForwardRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = undefined
+        alterPartition = allocateProducerIds = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = linkChange = linkRequest = undefined
         break
       case 34:
         peerDown = readPeerDownRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = undefined
+        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = linkChange = linkRequest = undefined
         break
       case 42:
         quorumState = readQuorumStateRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = joinQuorum = brokerRequest = tierChange = misplacedState = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = linkChange = linkRequest = undefined
         break
       case 50:
         joinQuorum = readJoinQuorumRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = quorumState = brokerRequest = tierChange = misplacedState = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = brokerRequest = tierChange = misplacedState = offsetLookups = linkChange = linkRequest = undefined
         break
       case 58:
         brokerRequest = readBrokerRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = tierChange = misplacedState = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = tierChange = misplacedState = offsetLookups = linkChange = linkRequest = undefined
         break
       case 66:
         tierChange = readTierChangeRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = misplacedState = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = misplacedState = offsetLookups = linkChange = linkRequest = undefined
         break
       case 162:
         misplacedState = readMisplacedStateRequest(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = undefined
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = offsetLookups = linkChange = linkRequest = undefined
+        break
+      case 170:
+        offsetLookups = readOffsetLookupsRequest(reader, readEnd(reader))
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = linkChange = linkRequest = undefined
+        break
+      case 242:
+        linkChange = readLinkMessage(reader, readEnd(reader))
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = linkRequest = undefined
+        break
+      case 250:
+        linkRequest = readLinkMessage(reader, readEnd(reader))
+        alterPartition = allocateProducerIds = forward = peerDown = quorumState = joinQuorum = brokerRequest = tierChange = misplacedState = offsetLookups = linkChange = undefined
         break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { alterPartition, allocateProducerIds, forward, peerDown, quorumState, joinQuorum, brokerRequest, tierChange, misplacedState }
+  return { alterPartition, allocateProducerIds, forward, peerDown, quorumState, joinQuorum, brokerRequest, tierChange, misplacedState, offsetLookups, linkChange, linkRequest }
 }
 export const CallRequest: Codec<CallRequest, CallRequestInput> = codec({ size: sizeCallRequest, write: writeCallRequest, read: readCallRequest })
 
@@ -799,6 +849,9 @@ export interface CallResponse {
   readonly peerDown: PeerDownResponse | undefined
   readonly brokerResponse: BrokerResponse | undefined
   readonly misplacedState: MisplacedStateResponse | undefined
+  readonly offsetLookups: OffsetLookupsResponse | undefined
+  readonly linkChange: LinkChangeResponse | undefined
+  readonly linkResponse: LinkMessage | undefined
 }
 export interface CallResponseInput {
   readonly errorCode?: number | undefined
@@ -812,6 +865,9 @@ export interface CallResponseInput {
   readonly peerDown?: PeerDownResponseInput | undefined
   readonly brokerResponse?: BrokerResponseInput | undefined
   readonly misplacedState?: MisplacedStateResponseInput | undefined
+  readonly offsetLookups?: OffsetLookupsResponseInput | undefined
+  readonly linkChange?: LinkChangeResponseInput | undefined
+  readonly linkResponse?: LinkMessageInput | undefined
 }
 function sizeCallResponse(message: CallResponseInput): number {
   let size = 0
@@ -826,6 +882,9 @@ function sizeCallResponse(message: CallResponseInput): number {
   if (message.peerDown !== undefined) size += 1 + sizeNested(sizePeerDownResponse(message.peerDown))
   if (message.brokerResponse !== undefined) size += 1 + sizeNested(sizeBrokerResponse(message.brokerResponse))
   if (message.misplacedState !== undefined) size += 2 + sizeNested(sizeMisplacedStateResponse(message.misplacedState))
+  if (message.offsetLookups !== undefined) size += 2 + sizeNested(sizeOffsetLookupsResponse(message.offsetLookups))
+  if (message.linkChange !== undefined) size += 2 + sizeNested(sizeLinkChangeResponse(message.linkChange))
+  if (message.linkResponse !== undefined) size += 2 + sizeNested(sizeLinkMessage(message.linkResponse))
   return size
 }
 function writeCallResponse(message: CallResponseInput, writer: WireWriter): void {
@@ -870,6 +929,18 @@ function writeCallResponse(message: CallResponseInput, writer: WireWriter): void
     writer.uint32(162).uint32(sizeMisplacedStateResponse(message.misplacedState))
     writeMisplacedStateResponse(message.misplacedState, writer)
   }
+  if (message.offsetLookups !== undefined) {
+    writer.uint32(170).uint32(sizeOffsetLookupsResponse(message.offsetLookups))
+    writeOffsetLookupsResponse(message.offsetLookups, writer)
+  }
+  if (message.linkChange !== undefined) {
+    writer.uint32(242).uint32(sizeLinkChangeResponse(message.linkChange))
+    writeLinkChangeResponse(message.linkChange, writer)
+  }
+  if (message.linkResponse !== undefined) {
+    writer.uint32(250).uint32(sizeLinkMessage(message.linkResponse))
+    writeLinkMessage(message.linkResponse, writer)
+  }
 }
 function readCallResponse(reader: Reader, end: number): CallResponse {
   let errorCode = 0
@@ -883,6 +954,9 @@ function readCallResponse(reader: Reader, end: number): CallResponse {
   let peerDown: PeerDownResponse | undefined
   let brokerResponse: BrokerResponse | undefined
   let misplacedState: MisplacedStateResponse | undefined
+  let offsetLookups: OffsetLookupsResponse | undefined
+  let linkChange: LinkChangeResponse | undefined
+  let linkResponse: LinkMessage | undefined
   while (reader.pos < end) {
     const tag = reader.tag()
     switch (tag) {
@@ -897,42 +971,54 @@ function readCallResponse(reader: Reader, end: number): CallResponse {
         break
       case 34:
         alterPartition = readAlterPartitionResponse(reader, readEnd(reader))
-        allocateProducerIds = forward = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = undefined
+        allocateProducerIds = forward = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = offsetLookups = linkChange = linkResponse = undefined
         break
       case 42:
         allocateProducerIds = readAllocateProducerIdsResponse(reader, readEnd(reader))
-        alterPartition = forward = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = undefined
+        alterPartition = forward = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = offsetLookups = linkChange = linkResponse = undefined
         break
       case 50:
         forward = readForwardResponse(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = undefined
+        alterPartition = allocateProducerIds = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = offsetLookups = linkChange = linkResponse = undefined
         break
       case 58:
         quorumState = readQuorumStateResponse(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = joinQuorum = peerDown = brokerResponse = misplacedState = undefined
+        alterPartition = allocateProducerIds = forward = joinQuorum = peerDown = brokerResponse = misplacedState = offsetLookups = linkChange = linkResponse = undefined
         break
       case 66:
         joinQuorum = readJoinQuorumResponse(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = quorumState = peerDown = brokerResponse = misplacedState = undefined
+        alterPartition = allocateProducerIds = forward = quorumState = peerDown = brokerResponse = misplacedState = offsetLookups = linkChange = linkResponse = undefined
         break
       case 74:
         peerDown = readPeerDownResponse(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = brokerResponse = misplacedState = undefined
+        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = brokerResponse = misplacedState = offsetLookups = linkChange = linkResponse = undefined
         break
       case 82:
         brokerResponse = readBrokerResponse(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = peerDown = misplacedState = undefined
+        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = peerDown = misplacedState = offsetLookups = linkChange = linkResponse = undefined
         break
       case 162:
         misplacedState = readMisplacedStateResponse(reader, readEnd(reader))
-        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = peerDown = brokerResponse = undefined
+        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = peerDown = brokerResponse = offsetLookups = linkChange = linkResponse = undefined
+        break
+      case 170:
+        offsetLookups = readOffsetLookupsResponse(reader, readEnd(reader))
+        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = linkChange = linkResponse = undefined
+        break
+      case 242:
+        linkChange = readLinkChangeResponse(reader, readEnd(reader))
+        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = offsetLookups = linkResponse = undefined
+        break
+      case 250:
+        linkResponse = readLinkMessage(reader, readEnd(reader))
+        alterPartition = allocateProducerIds = forward = quorumState = joinQuorum = peerDown = brokerResponse = misplacedState = offsetLookups = linkChange = undefined
         break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { errorCode, errorMessage, leaderId, alterPartition, allocateProducerIds, forward, quorumState, joinQuorum, peerDown, brokerResponse, misplacedState }
+  return { errorCode, errorMessage, leaderId, alterPartition, allocateProducerIds, forward, quorumState, joinQuorum, peerDown, brokerResponse, misplacedState, offsetLookups, linkChange, linkResponse }
 }
 export const CallResponse: Codec<CallResponse, CallResponseInput> = codec({ size: sizeCallResponse, write: writeCallResponse, read: readCallResponse })
 
@@ -1190,6 +1276,8 @@ export interface PartitionChangeResult {
   readonly leaderEpoch: number
   readonly partitionEpoch: number
   readonly isr: readonly number[]
+  /** The eligible leader replicas. Older versions do not report them. */
+  readonly elr: readonly number[]
 }
 export interface PartitionChangeResultInput {
   readonly topicId?: string | undefined
@@ -1199,6 +1287,7 @@ export interface PartitionChangeResultInput {
   readonly leaderEpoch?: number | undefined
   readonly partitionEpoch?: number | undefined
   readonly isr?: readonly number[] | undefined
+  readonly elr?: readonly number[] | undefined
 }
 function sizePartitionChangeResult(message: PartitionChangeResultInput): number {
   let size = 0
@@ -1209,6 +1298,7 @@ function sizePartitionChangeResult(message: PartitionChangeResultInput): number 
   if (message.leaderEpoch !== undefined && message.leaderEpoch !== 0) size += 1 + sizeSint32(message.leaderEpoch)
   if (message.partitionEpoch !== undefined && message.partitionEpoch !== 0) size += 1 + sizeSint32(message.partitionEpoch)
   if (message.isr !== undefined && message.isr.length > 0) size += 1 + sizeNested(sizePacked(message.isr, sizeInt32))
+  if (message.elr !== undefined && message.elr.length > 0) size += 1 + sizeNested(sizePacked(message.elr, sizeInt32))
   return size
 }
 function writePartitionChangeResult(message: PartitionChangeResultInput, writer: WireWriter): void {
@@ -1234,6 +1324,10 @@ function writePartitionChangeResult(message: PartitionChangeResultInput, writer:
     writer.uint32(58).uint32(sizePacked(message.isr, sizeInt32))
     for (const one of message.isr) writer.int32(one)
   }
+  if (message.elr !== undefined && message.elr.length > 0) {
+    writer.uint32(66).uint32(sizePacked(message.elr, sizeInt32))
+    for (const one of message.elr) writer.int32(one)
+  }
 }
 function readPartitionChangeResult(reader: Reader, end: number): PartitionChangeResult {
   let topicId = ''
@@ -1243,6 +1337,7 @@ function readPartitionChangeResult(reader: Reader, end: number): PartitionChange
   let leaderEpoch = 0
   let partitionEpoch = 0
   const isr: number[] = []
+  const elr: number[] = []
   while (reader.pos < end) {
     const tag = reader.tag()
     switch (tag) {
@@ -1270,12 +1365,18 @@ function readPartitionChangeResult(reader: Reader, end: number): PartitionChange
       case 58:
         for (const stop = readEnd(reader); reader.pos < stop; ) isr.push(reader.int32())
         break
+      case 64:
+        elr.push(reader.int32())
+        break
+      case 66:
+        for (const stop = readEnd(reader); reader.pos < stop; ) elr.push(reader.int32())
+        break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { topicId, partition, errorCode, leader, leaderEpoch, partitionEpoch, isr }
+  return { topicId, partition, errorCode, leader, leaderEpoch, partitionEpoch, isr, elr }
 }
 export const PartitionChangeResult: Codec<PartitionChangeResult, PartitionChangeResultInput> = codec({ size: sizePartitionChangeResult, write: writePartitionChangeResult, read: readPartitionChangeResult })
 
@@ -1366,6 +1467,73 @@ function readAllocateProducerIdsResponse(reader: Reader, end: number): AllocateP
 export const AllocateProducerIdsResponse: Codec<AllocateProducerIdsResponse, AllocateProducerIdsResponseInput> = codec({ size: sizeAllocateProducerIdsResponse, write: writeAllocateProducerIdsResponse, read: readAllocateProducerIdsResponse })
 
 /** A change to the state of a topic's objects in the bucket. */
+export interface LinkMessage {
+  readonly json: string
+}
+export interface LinkMessageInput {
+  readonly json?: string | undefined
+}
+function sizeLinkMessage(message: LinkMessageInput): number {
+  let size = 0
+  if (message.json !== undefined && message.json !== '') size += 1 + sizeString(message.json)
+  return size
+}
+function writeLinkMessage(message: LinkMessageInput, writer: WireWriter): void {
+  if (message.json !== undefined && message.json !== '') {
+    writer.uint32(10).string(message.json)
+  }
+}
+function readLinkMessage(reader: Reader, end: number): LinkMessage {
+  let json = ''
+  while (reader.pos < end) {
+    const tag = reader.tag()
+    switch (tag) {
+      case 10:
+        json = reader.string()
+        break
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  checkEnd(reader, end)
+  return { json }
+}
+export const LinkMessage: Codec<LinkMessage, LinkMessageInput> = codec({ size: sizeLinkMessage, write: writeLinkMessage, read: readLinkMessage })
+
+export interface LinkChangeResponse {
+  /** A node has the change once it has applied the metadata log up to this index. */
+  readonly index: number
+}
+export interface LinkChangeResponseInput {
+  readonly index?: number | undefined
+}
+function sizeLinkChangeResponse(message: LinkChangeResponseInput): number {
+  let size = 0
+  if (message.index !== undefined && message.index !== 0) size += 1 + sizeSint64(message.index)
+  return size
+}
+function writeLinkChangeResponse(message: LinkChangeResponseInput, writer: WireWriter): void {
+  if (message.index !== undefined && message.index !== 0) {
+    writer.uint32(8).sint64(message.index)
+  }
+}
+function readLinkChangeResponse(reader: Reader, end: number): LinkChangeResponse {
+  let index = 0
+  while (reader.pos < end) {
+    const tag = reader.tag()
+    switch (tag) {
+      case 8:
+        index = readSint64(reader)
+        break
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  checkEnd(reader, end)
+  return { index }
+}
+export const LinkChangeResponse: Codec<LinkChangeResponse, LinkChangeResponseInput> = codec({ size: sizeLinkChangeResponse, write: writeLinkChangeResponse, read: readLinkChangeResponse })
+
 export interface TierChangeRequest {
   /** A TierChange. Its fields are stored in the metadata unchanged. */
   readonly json: string
@@ -2231,6 +2399,222 @@ function readBrokerResponse(reader: Reader, end: number): BrokerResponse {
   return { body }
 }
 export const BrokerResponse: Codec<BrokerResponse, BrokerResponseInput> = codec({ size: sizeBrokerResponse, write: writeBrokerResponse, read: readBrokerResponse })
+
+/**
+ * Asks a partition leader which offsets it has returned to clients in ListOffsets responses. From these offsets, a group
+ * coordinator learns where a member started in a partition that has no committed offset.
+ */
+export interface OffsetLookupsRequest {
+  readonly clients: readonly PartitionClient[]
+}
+export interface OffsetLookupsRequestInput {
+  readonly clients?: readonly PartitionClientInput[] | undefined
+}
+function sizeOffsetLookupsRequest(message: OffsetLookupsRequestInput): number {
+  let size = 0
+  for (const one of message.clients ?? []) size += 1 + sizeNested(sizePartitionClient(one))
+  return size
+}
+function writeOffsetLookupsRequest(message: OffsetLookupsRequestInput, writer: WireWriter): void {
+  for (const one of message.clients ?? []) {
+    writer.uint32(10).uint32(sizePartitionClient(one))
+    writePartitionClient(one, writer)
+  }
+}
+function readOffsetLookupsRequest(reader: Reader, end: number): OffsetLookupsRequest {
+  const clients: PartitionClient[] = []
+  while (reader.pos < end) {
+    const tag = reader.tag()
+    switch (tag) {
+      case 10:
+        clients.push(readPartitionClient(reader, readEnd(reader)))
+        break
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  checkEnd(reader, end)
+  return { clients }
+}
+export const OffsetLookupsRequest: Codec<OffsetLookupsRequest, OffsetLookupsRequestInput> = codec({ size: sizeOffsetLookupsRequest, write: writeOffsetLookupsRequest, read: readOffsetLookupsRequest })
+
+export interface PartitionClient {
+  readonly topicId: string
+  readonly partition: number
+  readonly clientId: string
+  /** The client's address with a leading slash, as in DescribeGroups. */
+  readonly clientHost: string
+}
+export interface PartitionClientInput {
+  readonly topicId?: string | undefined
+  readonly partition?: number | undefined
+  readonly clientId?: string | undefined
+  readonly clientHost?: string | undefined
+}
+function sizePartitionClient(message: PartitionClientInput): number {
+  let size = 0
+  if (message.topicId !== undefined && message.topicId !== '') size += 1 + sizeString(message.topicId)
+  if (message.partition !== undefined && message.partition !== 0) size += 1 + sizeInt32(message.partition)
+  if (message.clientId !== undefined && message.clientId !== '') size += 1 + sizeString(message.clientId)
+  if (message.clientHost !== undefined && message.clientHost !== '') size += 1 + sizeString(message.clientHost)
+  return size
+}
+function writePartitionClient(message: PartitionClientInput, writer: WireWriter): void {
+  if (message.topicId !== undefined && message.topicId !== '') {
+    writer.uint32(10).string(message.topicId)
+  }
+  if (message.partition !== undefined && message.partition !== 0) {
+    writer.uint32(16).int32(message.partition)
+  }
+  if (message.clientId !== undefined && message.clientId !== '') {
+    writer.uint32(26).string(message.clientId)
+  }
+  if (message.clientHost !== undefined && message.clientHost !== '') {
+    writer.uint32(34).string(message.clientHost)
+  }
+}
+function readPartitionClient(reader: Reader, end: number): PartitionClient {
+  let topicId = ''
+  let partition = 0
+  let clientId = ''
+  let clientHost = ''
+  while (reader.pos < end) {
+    const tag = reader.tag()
+    switch (tag) {
+      case 10:
+        topicId = reader.string()
+        break
+      case 16:
+        partition = reader.int32()
+        break
+      case 26:
+        clientId = reader.string()
+        break
+      case 34:
+        clientHost = reader.string()
+        break
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  checkEnd(reader, end)
+  return { topicId, partition, clientId, clientHost }
+}
+export const PartitionClient: Codec<PartitionClient, PartitionClientInput> = codec({ size: sizePartitionClient, write: writePartitionClient, read: readPartitionClient })
+
+export interface OffsetLookupsResponse {
+  /** One entry for each client in the request, in the same order. */
+  readonly clients: readonly ClientLookups[]
+}
+export interface OffsetLookupsResponseInput {
+  readonly clients?: readonly ClientLookupsInput[] | undefined
+}
+function sizeOffsetLookupsResponse(message: OffsetLookupsResponseInput): number {
+  let size = 0
+  for (const one of message.clients ?? []) size += 1 + sizeNested(sizeClientLookups(one))
+  return size
+}
+function writeOffsetLookupsResponse(message: OffsetLookupsResponseInput, writer: WireWriter): void {
+  for (const one of message.clients ?? []) {
+    writer.uint32(10).uint32(sizeClientLookups(one))
+    writeClientLookups(one, writer)
+  }
+}
+function readOffsetLookupsResponse(reader: Reader, end: number): OffsetLookupsResponse {
+  const clients: ClientLookups[] = []
+  while (reader.pos < end) {
+    const tag = reader.tag()
+    switch (tag) {
+      case 10:
+        clients.push(readClientLookups(reader, readEnd(reader)))
+        break
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  checkEnd(reader, end)
+  return { clients }
+}
+export const OffsetLookupsResponse: Codec<OffsetLookupsResponse, OffsetLookupsResponseInput> = codec({ size: sizeOffsetLookupsResponse, write: writeOffsetLookupsResponse, read: readOffsetLookupsResponse })
+
+export interface ClientLookups {
+  /** Oldest first. */
+  readonly lookups: readonly OffsetLookup[]
+}
+export interface ClientLookupsInput {
+  readonly lookups?: readonly OffsetLookupInput[] | undefined
+}
+function sizeClientLookups(message: ClientLookupsInput): number {
+  let size = 0
+  for (const one of message.lookups ?? []) size += 1 + sizeNested(sizeOffsetLookup(one))
+  return size
+}
+function writeClientLookups(message: ClientLookupsInput, writer: WireWriter): void {
+  for (const one of message.lookups ?? []) {
+    writer.uint32(10).uint32(sizeOffsetLookup(one))
+    writeOffsetLookup(one, writer)
+  }
+}
+function readClientLookups(reader: Reader, end: number): ClientLookups {
+  const lookups: OffsetLookup[] = []
+  while (reader.pos < end) {
+    const tag = reader.tag()
+    switch (tag) {
+      case 10:
+        lookups.push(readOffsetLookup(reader, readEnd(reader)))
+        break
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  checkEnd(reader, end)
+  return { lookups }
+}
+export const ClientLookups: Codec<ClientLookups, ClientLookupsInput> = codec({ size: sizeClientLookups, write: writeClientLookups, read: readClientLookups })
+
+export interface OffsetLookup {
+  /** -1 if the leader no longer knows the offset. */
+  readonly offset: number
+  readonly ageMs: number
+}
+export interface OffsetLookupInput {
+  readonly offset?: number | undefined
+  readonly ageMs?: number | undefined
+}
+function sizeOffsetLookup(message: OffsetLookupInput): number {
+  let size = 0
+  if (message.offset !== undefined && message.offset !== 0) size += 1 + sizeSint64(message.offset)
+  if (message.ageMs !== undefined && message.ageMs !== 0) size += 1 + sizeSint64(message.ageMs)
+  return size
+}
+function writeOffsetLookup(message: OffsetLookupInput, writer: WireWriter): void {
+  if (message.offset !== undefined && message.offset !== 0) {
+    writer.uint32(8).sint64(message.offset)
+  }
+  if (message.ageMs !== undefined && message.ageMs !== 0) {
+    writer.uint32(16).sint64(message.ageMs)
+  }
+}
+function readOffsetLookup(reader: Reader, end: number): OffsetLookup {
+  let offset = 0
+  let ageMs = 0
+  while (reader.pos < end) {
+    const tag = reader.tag()
+    switch (tag) {
+      case 8:
+        offset = readSint64(reader)
+        break
+      case 16:
+        ageMs = readSint64(reader)
+        break
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  checkEnd(reader, end)
+  return { offset, ageMs }
+}
+export const OffsetLookup: Codec<OffsetLookup, OffsetLookupInput> = codec({ size: sizeOffsetLookup, write: writeOffsetLookup, read: readOffsetLookup })
 
 /**
  * Asks the leader of a coordinator partition for state that Kafka stored there, but that this cluster expects in the

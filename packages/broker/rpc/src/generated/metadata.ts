@@ -20,6 +20,7 @@ export interface MetadataRecord {
   readonly producerIds: ProducerIdsRecord | undefined
   readonly quorumMember: QuorumMemberRecord | undefined
   readonly removeQuorumMember: RemoveQuorumMemberRecord | undefined
+  readonly partitionChanges: PartitionChangesRecord | undefined
 }
 export interface MetadataRecordInput {
   readonly cluster?: ClusterRecordInput | undefined
@@ -33,6 +34,7 @@ export interface MetadataRecordInput {
   readonly producerIds?: ProducerIdsRecordInput | undefined
   readonly quorumMember?: QuorumMemberRecordInput | undefined
   readonly removeQuorumMember?: RemoveQuorumMemberRecordInput | undefined
+  readonly partitionChanges?: PartitionChangesRecordInput | undefined
 }
 function sizeMetadataRecord(message: MetadataRecordInput): number {
   let size = 0
@@ -47,6 +49,7 @@ function sizeMetadataRecord(message: MetadataRecordInput): number {
   if (message.producerIds !== undefined) size += 1 + sizeNested(sizeProducerIdsRecord(message.producerIds))
   if (message.quorumMember !== undefined) size += 1 + sizeNested(sizeQuorumMemberRecord(message.quorumMember))
   if (message.removeQuorumMember !== undefined) size += 1 + sizeNested(sizeRemoveQuorumMemberRecord(message.removeQuorumMember))
+  if (message.partitionChanges !== undefined) size += 1 + sizeNested(sizePartitionChangesRecord(message.partitionChanges))
   return size
 }
 function writeMetadataRecord(message: MetadataRecordInput, writer: WireWriter): void {
@@ -94,6 +97,10 @@ function writeMetadataRecord(message: MetadataRecordInput, writer: WireWriter): 
     writer.uint32(90).uint32(sizeRemoveQuorumMemberRecord(message.removeQuorumMember))
     writeRemoveQuorumMemberRecord(message.removeQuorumMember, writer)
   }
+  if (message.partitionChanges !== undefined) {
+    writer.uint32(98).uint32(sizePartitionChangesRecord(message.partitionChanges))
+    writePartitionChangesRecord(message.partitionChanges, writer)
+  }
 }
 function readMetadataRecord(reader: Reader, end: number): MetadataRecord {
   let cluster: ClusterRecord | undefined
@@ -107,59 +114,64 @@ function readMetadataRecord(reader: Reader, end: number): MetadataRecord {
   let producerIds: ProducerIdsRecord | undefined
   let quorumMember: QuorumMemberRecord | undefined
   let removeQuorumMember: RemoveQuorumMemberRecord | undefined
+  let partitionChanges: PartitionChangesRecord | undefined
   while (reader.pos < end) {
     const tag = reader.tag()
     switch (tag) {
       case 10:
         cluster = readClusterRecord(reader, readEnd(reader))
-        registerBroker = brokerFencing = unregisterBroker = topic = removeTopic = partition = config = producerIds = quorumMember = removeQuorumMember = undefined
+        registerBroker = brokerFencing = unregisterBroker = topic = removeTopic = partition = config = producerIds = quorumMember = removeQuorumMember = partitionChanges = undefined
         break
       case 18:
         registerBroker = readRegisterBrokerRecord(reader, readEnd(reader))
-        cluster = brokerFencing = unregisterBroker = topic = removeTopic = partition = config = producerIds = quorumMember = removeQuorumMember = undefined
+        cluster = brokerFencing = unregisterBroker = topic = removeTopic = partition = config = producerIds = quorumMember = removeQuorumMember = partitionChanges = undefined
         break
       case 26:
         brokerFencing = readBrokerFencingRecord(reader, readEnd(reader))
-        cluster = registerBroker = unregisterBroker = topic = removeTopic = partition = config = producerIds = quorumMember = removeQuorumMember = undefined
+        cluster = registerBroker = unregisterBroker = topic = removeTopic = partition = config = producerIds = quorumMember = removeQuorumMember = partitionChanges = undefined
         break
       case 34:
         unregisterBroker = readUnregisterBrokerRecord(reader, readEnd(reader))
-        cluster = registerBroker = brokerFencing = topic = removeTopic = partition = config = producerIds = quorumMember = removeQuorumMember = undefined
+        cluster = registerBroker = brokerFencing = topic = removeTopic = partition = config = producerIds = quorumMember = removeQuorumMember = partitionChanges = undefined
         break
       case 42:
         topic = readTopicRecord(reader, readEnd(reader))
-        cluster = registerBroker = brokerFencing = unregisterBroker = removeTopic = partition = config = producerIds = quorumMember = removeQuorumMember = undefined
+        cluster = registerBroker = brokerFencing = unregisterBroker = removeTopic = partition = config = producerIds = quorumMember = removeQuorumMember = partitionChanges = undefined
         break
       case 50:
         removeTopic = readRemoveTopicRecord(reader, readEnd(reader))
-        cluster = registerBroker = brokerFencing = unregisterBroker = topic = partition = config = producerIds = quorumMember = removeQuorumMember = undefined
+        cluster = registerBroker = brokerFencing = unregisterBroker = topic = partition = config = producerIds = quorumMember = removeQuorumMember = partitionChanges = undefined
         break
       case 58:
         partition = readPartitionRecord(reader, readEnd(reader))
-        cluster = registerBroker = brokerFencing = unregisterBroker = topic = removeTopic = config = producerIds = quorumMember = removeQuorumMember = undefined
+        cluster = registerBroker = brokerFencing = unregisterBroker = topic = removeTopic = config = producerIds = quorumMember = removeQuorumMember = partitionChanges = undefined
         break
       case 66:
         config = readConfigRecord(reader, readEnd(reader))
-        cluster = registerBroker = brokerFencing = unregisterBroker = topic = removeTopic = partition = producerIds = quorumMember = removeQuorumMember = undefined
+        cluster = registerBroker = brokerFencing = unregisterBroker = topic = removeTopic = partition = producerIds = quorumMember = removeQuorumMember = partitionChanges = undefined
         break
       case 74:
         producerIds = readProducerIdsRecord(reader, readEnd(reader))
-        cluster = registerBroker = brokerFencing = unregisterBroker = topic = removeTopic = partition = config = quorumMember = removeQuorumMember = undefined
+        cluster = registerBroker = brokerFencing = unregisterBroker = topic = removeTopic = partition = config = quorumMember = removeQuorumMember = partitionChanges = undefined
         break
       case 82:
         quorumMember = readQuorumMemberRecord(reader, readEnd(reader))
-        cluster = registerBroker = brokerFencing = unregisterBroker = topic = removeTopic = partition = config = producerIds = removeQuorumMember = undefined
+        cluster = registerBroker = brokerFencing = unregisterBroker = topic = removeTopic = partition = config = producerIds = removeQuorumMember = partitionChanges = undefined
         break
       case 90:
         removeQuorumMember = readRemoveQuorumMemberRecord(reader, readEnd(reader))
-        cluster = registerBroker = brokerFencing = unregisterBroker = topic = removeTopic = partition = config = producerIds = quorumMember = undefined
+        cluster = registerBroker = brokerFencing = unregisterBroker = topic = removeTopic = partition = config = producerIds = quorumMember = partitionChanges = undefined
+        break
+      case 98:
+        partitionChanges = readPartitionChangesRecord(reader, readEnd(reader))
+        cluster = registerBroker = brokerFencing = unregisterBroker = topic = removeTopic = partition = config = producerIds = quorumMember = removeQuorumMember = undefined
         break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { cluster, registerBroker, brokerFencing, unregisterBroker, topic, removeTopic, partition, config, producerIds, quorumMember, removeQuorumMember }
+  return { cluster, registerBroker, brokerFencing, unregisterBroker, topic, removeTopic, partition, config, producerIds, quorumMember, removeQuorumMember, partitionChanges }
 }
 export const MetadataRecord: Codec<MetadataRecord, MetadataRecordInput> = codec({ size: sizeMetadataRecord, write: writeMetadataRecord, read: readMetadataRecord })
 
@@ -746,6 +758,197 @@ function readPartitionRecord(reader: Reader, end: number): PartitionRecord {
   return { topicId, partition, replicas, isr, elr, lastKnownElr, leader, leaderEpoch, partitionEpoch }
 }
 export const PartitionRecord: Codec<PartitionRecord, PartitionRecordInput> = codec({ size: sizePartitionRecord, write: writePartitionRecord, read: readPartitionRecord })
+
+/** Changes to existing partitions of one topic. Requires gregor.version 4. Snapshots never contain this record. */
+export interface PartitionChangesRecord {
+  readonly topicId: string
+  readonly changes: readonly ChangedPartition[]
+}
+export interface PartitionChangesRecordInput {
+  readonly topicId?: string | undefined
+  readonly changes?: readonly ChangedPartitionInput[] | undefined
+}
+function sizePartitionChangesRecord(message: PartitionChangesRecordInput): number {
+  let size = 0
+  if (message.topicId !== undefined && message.topicId !== '') size += 1 + sizeString(message.topicId)
+  for (const one of message.changes ?? []) size += 1 + sizeNested(sizeChangedPartition(one))
+  return size
+}
+function writePartitionChangesRecord(message: PartitionChangesRecordInput, writer: WireWriter): void {
+  if (message.topicId !== undefined && message.topicId !== '') {
+    writer.uint32(10).string(message.topicId)
+  }
+  for (const one of message.changes ?? []) {
+    writer.uint32(18).uint32(sizeChangedPartition(one))
+    writeChangedPartition(one, writer)
+  }
+}
+function readPartitionChangesRecord(reader: Reader, end: number): PartitionChangesRecord {
+  let topicId = ''
+  const changes: ChangedPartition[] = []
+  while (reader.pos < end) {
+    const tag = reader.tag()
+    switch (tag) {
+      case 10:
+        topicId = reader.string()
+        break
+      case 18:
+        changes.push(readChangedPartition(reader, readEnd(reader)))
+        break
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  checkEnd(reader, end)
+  return { topicId, changes }
+}
+export const PartitionChangesRecord: Codec<PartitionChangesRecord, PartitionChangesRecordInput> = codec({ size: sizePartitionChangesRecord, write: writePartitionChangesRecord, read: readPartitionChangesRecord })
+
+/** The fields of PartitionRecord that have changed. An absent field keeps its value. */
+export interface ChangedPartition {
+  readonly partition: number
+  /** One more than the epoch of the state that this change applies to. */
+  readonly partitionEpoch: number
+  readonly replicas: BrokerList | undefined
+  readonly isr: BrokerList | undefined
+  readonly elr: BrokerList | undefined
+  readonly lastKnownElr: BrokerList | undefined
+  readonly leader: number | undefined
+  readonly leaderEpoch: number | undefined
+}
+export interface ChangedPartitionInput {
+  readonly partition?: number | undefined
+  readonly partitionEpoch?: number | undefined
+  readonly replicas?: BrokerListInput | undefined
+  readonly isr?: BrokerListInput | undefined
+  readonly elr?: BrokerListInput | undefined
+  readonly lastKnownElr?: BrokerListInput | undefined
+  readonly leader?: number | undefined
+  readonly leaderEpoch?: number | undefined
+}
+function sizeChangedPartition(message: ChangedPartitionInput): number {
+  let size = 0
+  if (message.partition !== undefined && message.partition !== 0) size += 1 + sizeInt32(message.partition)
+  if (message.partitionEpoch !== undefined && message.partitionEpoch !== 0) size += 1 + sizeSint32(message.partitionEpoch)
+  if (message.replicas !== undefined) size += 1 + sizeNested(sizeBrokerList(message.replicas))
+  if (message.isr !== undefined) size += 1 + sizeNested(sizeBrokerList(message.isr))
+  if (message.elr !== undefined) size += 1 + sizeNested(sizeBrokerList(message.elr))
+  if (message.lastKnownElr !== undefined) size += 1 + sizeNested(sizeBrokerList(message.lastKnownElr))
+  if (message.leader !== undefined) size += 1 + sizeSint32(message.leader)
+  if (message.leaderEpoch !== undefined) size += 1 + sizeSint32(message.leaderEpoch)
+  return size
+}
+function writeChangedPartition(message: ChangedPartitionInput, writer: WireWriter): void {
+  if (message.partition !== undefined && message.partition !== 0) {
+    writer.uint32(8).int32(message.partition)
+  }
+  if (message.partitionEpoch !== undefined && message.partitionEpoch !== 0) {
+    writer.uint32(16).sint32(message.partitionEpoch)
+  }
+  if (message.replicas !== undefined) {
+    writer.uint32(26).uint32(sizeBrokerList(message.replicas))
+    writeBrokerList(message.replicas, writer)
+  }
+  if (message.isr !== undefined) {
+    writer.uint32(34).uint32(sizeBrokerList(message.isr))
+    writeBrokerList(message.isr, writer)
+  }
+  if (message.elr !== undefined) {
+    writer.uint32(42).uint32(sizeBrokerList(message.elr))
+    writeBrokerList(message.elr, writer)
+  }
+  if (message.lastKnownElr !== undefined) {
+    writer.uint32(50).uint32(sizeBrokerList(message.lastKnownElr))
+    writeBrokerList(message.lastKnownElr, writer)
+  }
+  if (message.leader !== undefined) {
+    writer.uint32(56).sint32(message.leader)
+  }
+  if (message.leaderEpoch !== undefined) {
+    writer.uint32(64).sint32(message.leaderEpoch)
+  }
+}
+function readChangedPartition(reader: Reader, end: number): ChangedPartition {
+  let partition = 0
+  let partitionEpoch = 0
+  let replicas: BrokerList | undefined
+  let isr: BrokerList | undefined
+  let elr: BrokerList | undefined
+  let lastKnownElr: BrokerList | undefined
+  let leader: number | undefined
+  let leaderEpoch: number | undefined
+  while (reader.pos < end) {
+    const tag = reader.tag()
+    switch (tag) {
+      case 8:
+        partition = reader.int32()
+        break
+      case 16:
+        partitionEpoch = reader.sint32()
+        break
+      case 26:
+        replicas = readBrokerList(reader, readEnd(reader))
+        break
+      case 34:
+        isr = readBrokerList(reader, readEnd(reader))
+        break
+      case 42:
+        elr = readBrokerList(reader, readEnd(reader))
+        break
+      case 50:
+        lastKnownElr = readBrokerList(reader, readEnd(reader))
+        break
+      case 56:
+        leader = reader.sint32()
+        break
+      case 64:
+        leaderEpoch = reader.sint32()
+        break
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  checkEnd(reader, end)
+  return { partition, partitionEpoch, replicas, isr, elr, lastKnownElr, leader, leaderEpoch }
+}
+export const ChangedPartition: Codec<ChangedPartition, ChangedPartitionInput> = codec({ size: sizeChangedPartition, write: writeChangedPartition, read: readChangedPartition })
+
+export interface BrokerList {
+  readonly ids: readonly number[]
+}
+export interface BrokerListInput {
+  readonly ids?: readonly number[] | undefined
+}
+function sizeBrokerList(message: BrokerListInput): number {
+  let size = 0
+  if (message.ids !== undefined && message.ids.length > 0) size += 1 + sizeNested(sizePacked(message.ids, sizeInt32))
+  return size
+}
+function writeBrokerList(message: BrokerListInput, writer: WireWriter): void {
+  if (message.ids !== undefined && message.ids.length > 0) {
+    writer.uint32(10).uint32(sizePacked(message.ids, sizeInt32))
+    for (const one of message.ids) writer.int32(one)
+  }
+}
+function readBrokerList(reader: Reader, end: number): BrokerList {
+  const ids: number[] = []
+  while (reader.pos < end) {
+    const tag = reader.tag()
+    switch (tag) {
+      case 8:
+        ids.push(reader.int32())
+        break
+      case 10:
+        for (const stop = readEnd(reader); reader.pos < stop; ) ids.push(reader.int32())
+        break
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  checkEnd(reader, end)
+  return { ids }
+}
+export const BrokerList: Codec<BrokerList, BrokerListInput> = codec({ size: sizeBrokerList, write: writeBrokerList, read: readBrokerList })
 
 export interface ConfigRecord {
   /** Kafka's ConfigResource type: 2 topic, 4 broker, 32 group. */

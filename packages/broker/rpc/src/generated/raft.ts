@@ -423,12 +423,15 @@ export interface Append {
   readonly prevTerm: number
   readonly entries: readonly Entry[]
   readonly commit: number
+  /** Set if a voter relays committed entries to a learner on behalf of this leader. Requires gregor.version 4. */
+  readonly leader: number | undefined
 }
 export interface AppendInput {
   readonly prevIndex?: number | undefined
   readonly prevTerm?: number | undefined
   readonly entries?: readonly EntryInput[] | undefined
   readonly commit?: number | undefined
+  readonly leader?: number | undefined
 }
 function sizeAppend(message: AppendInput): number {
   let size = 0
@@ -436,6 +439,7 @@ function sizeAppend(message: AppendInput): number {
   if (message.prevTerm !== undefined && message.prevTerm !== 0) size += 1 + sizeSint64(message.prevTerm)
   for (const one of message.entries ?? []) size += 1 + sizeNested(sizeEntry(one))
   if (message.commit !== undefined && message.commit !== 0) size += 1 + sizeSint64(message.commit)
+  if (message.leader !== undefined) size += 1 + sizeInt32(message.leader)
   return size
 }
 function writeAppend(message: AppendInput, writer: WireWriter): void {
@@ -452,12 +456,16 @@ function writeAppend(message: AppendInput, writer: WireWriter): void {
   if (message.commit !== undefined && message.commit !== 0) {
     writer.uint32(32).sint64(message.commit)
   }
+  if (message.leader !== undefined) {
+    writer.uint32(40).int32(message.leader)
+  }
 }
 function readAppend(reader: Reader, end: number): Append {
   let prevIndex = 0
   let prevTerm = 0
   const entries: Entry[] = []
   let commit = 0
+  let leader: number | undefined
   while (reader.pos < end) {
     const tag = reader.tag()
     switch (tag) {
@@ -473,12 +481,15 @@ function readAppend(reader: Reader, end: number): Append {
       case 32:
         commit = readSint64(reader)
         break
+      case 40:
+        leader = reader.int32()
+        break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { prevIndex, prevTerm, entries, commit }
+  return { prevIndex, prevTerm, entries, commit, leader }
 }
 export const Append: Codec<Append, AppendInput> = codec({ size: sizeAppend, write: writeAppend, read: readAppend })
 
@@ -548,15 +559,23 @@ export const AppendReply: Codec<AppendReply, AppendReplyInput> = codec({ size: s
 export interface LeaderHeartbeat {
   readonly commit: number
   readonly context: number
+  /** Set if a voter relays the heartbeat to a learner on behalf of this leader. Requires gregor.version 4. */
+  readonly leader: number | undefined
+  /** The learners to which the receiver should relay committed entries until the next heartbeat. */
+  readonly relayTo: readonly number[]
 }
 export interface LeaderHeartbeatInput {
   readonly commit?: number | undefined
   readonly context?: number | undefined
+  readonly leader?: number | undefined
+  readonly relayTo?: readonly number[] | undefined
 }
 function sizeLeaderHeartbeat(message: LeaderHeartbeatInput): number {
   let size = 0
   if (message.commit !== undefined && message.commit !== 0) size += 1 + sizeSint64(message.commit)
   if (message.context !== undefined && message.context !== 0) size += 1 + sizeSint64(message.context)
+  if (message.leader !== undefined) size += 1 + sizeInt32(message.leader)
+  if (message.relayTo !== undefined && message.relayTo.length > 0) size += 1 + sizeNested(sizePacked(message.relayTo, sizeInt32))
   return size
 }
 function writeLeaderHeartbeat(message: LeaderHeartbeatInput, writer: WireWriter): void {
@@ -566,10 +585,19 @@ function writeLeaderHeartbeat(message: LeaderHeartbeatInput, writer: WireWriter)
   if (message.context !== undefined && message.context !== 0) {
     writer.uint32(16).sint64(message.context)
   }
+  if (message.leader !== undefined) {
+    writer.uint32(24).int32(message.leader)
+  }
+  if (message.relayTo !== undefined && message.relayTo.length > 0) {
+    writer.uint32(34).uint32(sizePacked(message.relayTo, sizeInt32))
+    for (const one of message.relayTo) writer.int32(one)
+  }
 }
 function readLeaderHeartbeat(reader: Reader, end: number): LeaderHeartbeat {
   let commit = 0
   let context = 0
+  let leader: number | undefined
+  const relayTo: number[] = []
   while (reader.pos < end) {
     const tag = reader.tag()
     switch (tag) {
@@ -579,47 +607,112 @@ function readLeaderHeartbeat(reader: Reader, end: number): LeaderHeartbeat {
       case 16:
         context = readSint64(reader)
         break
-      default:
-        reader.skipType(tag & 7)
-    }
-  }
-  checkEnd(reader, end)
-  return { commit, context }
-}
-export const LeaderHeartbeat: Codec<LeaderHeartbeat, LeaderHeartbeatInput> = codec({ size: sizeLeaderHeartbeat, write: writeLeaderHeartbeat, read: readLeaderHeartbeat })
-
-export interface LeaderHeartbeatReply {
-  readonly context: number
-}
-export interface LeaderHeartbeatReplyInput {
-  readonly context?: number | undefined
-}
-function sizeLeaderHeartbeatReply(message: LeaderHeartbeatReplyInput): number {
-  let size = 0
-  if (message.context !== undefined && message.context !== 0) size += 1 + sizeSint64(message.context)
-  return size
-}
-function writeLeaderHeartbeatReply(message: LeaderHeartbeatReplyInput, writer: WireWriter): void {
-  if (message.context !== undefined && message.context !== 0) {
-    writer.uint32(8).sint64(message.context)
-  }
-}
-function readLeaderHeartbeatReply(reader: Reader, end: number): LeaderHeartbeatReply {
-  let context = 0
-  while (reader.pos < end) {
-    const tag = reader.tag()
-    switch (tag) {
-      case 8:
-        context = readSint64(reader)
+      case 24:
+        leader = reader.int32()
+        break
+      case 32:
+        relayTo.push(reader.int32())
+        break
+      case 34:
+        for (const stop = readEnd(reader); reader.pos < stop; ) relayTo.push(reader.int32())
         break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { context }
+  return { commit, context, leader, relayTo }
+}
+export const LeaderHeartbeat: Codec<LeaderHeartbeat, LeaderHeartbeatInput> = codec({ size: sizeLeaderHeartbeat, write: writeLeaderHeartbeat, read: readLeaderHeartbeat })
+
+export interface LeaderHeartbeatReply {
+  readonly context: number
+  /** The learners that have responded to this relay since the previous heartbeat. */
+  readonly relayed: readonly RelayedLearner[]
+}
+export interface LeaderHeartbeatReplyInput {
+  readonly context?: number | undefined
+  readonly relayed?: readonly RelayedLearnerInput[] | undefined
+}
+function sizeLeaderHeartbeatReply(message: LeaderHeartbeatReplyInput): number {
+  let size = 0
+  if (message.context !== undefined && message.context !== 0) size += 1 + sizeSint64(message.context)
+  for (const one of message.relayed ?? []) size += 1 + sizeNested(sizeRelayedLearner(one))
+  return size
+}
+function writeLeaderHeartbeatReply(message: LeaderHeartbeatReplyInput, writer: WireWriter): void {
+  if (message.context !== undefined && message.context !== 0) {
+    writer.uint32(8).sint64(message.context)
+  }
+  for (const one of message.relayed ?? []) {
+    writer.uint32(18).uint32(sizeRelayedLearner(one))
+    writeRelayedLearner(one, writer)
+  }
+}
+function readLeaderHeartbeatReply(reader: Reader, end: number): LeaderHeartbeatReply {
+  let context = 0
+  const relayed: RelayedLearner[] = []
+  while (reader.pos < end) {
+    const tag = reader.tag()
+    switch (tag) {
+      case 8:
+        context = readSint64(reader)
+        break
+      case 18:
+        relayed.push(readRelayedLearner(reader, readEnd(reader)))
+        break
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  checkEnd(reader, end)
+  return { context, relayed }
 }
 export const LeaderHeartbeatReply: Codec<LeaderHeartbeatReply, LeaderHeartbeatReplyInput> = codec({ size: sizeLeaderHeartbeatReply, write: writeLeaderHeartbeatReply, read: readLeaderHeartbeatReply })
+
+export interface RelayedLearner {
+  readonly id: number
+  /** The learner's durable log has all committed entries up to this index. */
+  readonly match: number
+}
+export interface RelayedLearnerInput {
+  readonly id?: number | undefined
+  readonly match?: number | undefined
+}
+function sizeRelayedLearner(message: RelayedLearnerInput): number {
+  let size = 0
+  if (message.id !== undefined && message.id !== 0) size += 1 + sizeInt32(message.id)
+  if (message.match !== undefined && message.match !== 0) size += 1 + sizeSint64(message.match)
+  return size
+}
+function writeRelayedLearner(message: RelayedLearnerInput, writer: WireWriter): void {
+  if (message.id !== undefined && message.id !== 0) {
+    writer.uint32(8).int32(message.id)
+  }
+  if (message.match !== undefined && message.match !== 0) {
+    writer.uint32(16).sint64(message.match)
+  }
+}
+function readRelayedLearner(reader: Reader, end: number): RelayedLearner {
+  let id = 0
+  let match = 0
+  while (reader.pos < end) {
+    const tag = reader.tag()
+    switch (tag) {
+      case 8:
+        id = reader.int32()
+        break
+      case 16:
+        match = readSint64(reader)
+        break
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  checkEnd(reader, end)
+  return { id, match }
+}
+export const RelayedLearner: Codec<RelayedLearner, RelayedLearnerInput> = codec({ size: sizeRelayedLearner, write: writeRelayedLearner, read: readRelayedLearner })
 
 export interface ConfState {
   readonly voters: readonly number[]

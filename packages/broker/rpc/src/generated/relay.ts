@@ -194,7 +194,7 @@ export const RelayedClient: Codec<RelayedClient, RelayedClientInput> = codec({ s
 export interface RelayedQuestion {
   readonly method: string
   readonly url: string
-  /** Scheme, host and port by which the client reached the first broker. */
+  /** Scheme, host and port by which the client reached the first broker, and the path prefix of a proxy. */
   readonly origin: string
   readonly headers: readonly RelayedHeader[]
   readonly body: Buffer

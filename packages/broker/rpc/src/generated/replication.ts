@@ -157,6 +157,8 @@ export interface FollowPartition {
   readonly acknowledgesLogStart: boolean
   /** The follower's log dir has no space for records. If the follower stayed in the ISR, it would block writes. */
   readonly lacksRoom: boolean
+  /** The id of the last term in the follower's mirror history, or 0 if the log has never been a mirror. */
+  readonly mirrorTerm: number
 }
 export interface FollowPartitionInput {
   readonly handle?: number | undefined
@@ -170,6 +172,7 @@ export interface FollowPartitionInput {
   readonly flushedOffset?: number | undefined
   readonly acknowledgesLogStart?: boolean | undefined
   readonly lacksRoom?: boolean | undefined
+  readonly mirrorTerm?: number | undefined
 }
 function sizeFollowPartition(message: FollowPartitionInput): number {
   let size = 0
@@ -184,6 +187,7 @@ function sizeFollowPartition(message: FollowPartitionInput): number {
   if (message.flushedOffset !== undefined && message.flushedOffset !== 0) size += 1 + sizeSint64(message.flushedOffset)
   if (message.acknowledgesLogStart !== undefined && message.acknowledgesLogStart !== false) size += 1 + 1
   if (message.lacksRoom !== undefined && message.lacksRoom !== false) size += 1 + 1
+  if (message.mirrorTerm !== undefined && message.mirrorTerm !== 0) size += 2 + sizeSint64(message.mirrorTerm)
   return size
 }
 function writeFollowPartition(message: FollowPartitionInput, writer: WireWriter): void {
@@ -220,6 +224,9 @@ function writeFollowPartition(message: FollowPartitionInput, writer: WireWriter)
   if (message.lacksRoom !== undefined && message.lacksRoom !== false) {
     writer.uint32(88).bool(message.lacksRoom)
   }
+  if (message.mirrorTerm !== undefined && message.mirrorTerm !== 0) {
+    writer.uint32(240).sint64(message.mirrorTerm)
+  }
 }
 function readFollowPartition(reader: Reader, end: number): FollowPartition {
   let handle = 0
@@ -233,6 +240,7 @@ function readFollowPartition(reader: Reader, end: number): FollowPartition {
   let flushedOffset = 0
   let acknowledgesLogStart = false
   let lacksRoom = false
+  let mirrorTerm = 0
   while (reader.pos < end) {
     const tag = reader.tag()
     switch (tag) {
@@ -269,12 +277,15 @@ function readFollowPartition(reader: Reader, end: number): FollowPartition {
       case 88:
         lacksRoom = reader.bool()
         break
+      case 240:
+        mirrorTerm = readSint64(reader)
+        break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { handle, session, topicId, partition, leaderEpoch, logEndOffset, lastEpoch, logStartOffset, flushedOffset, acknowledgesLogStart, lacksRoom }
+  return { handle, session, topicId, partition, leaderEpoch, logEndOffset, lastEpoch, logStartOffset, flushedOffset, acknowledgesLogStart, lacksRoom, mirrorTerm }
 }
 export const FollowPartition: Codec<FollowPartition, FollowPartitionInput> = codec({ size: sizeFollowPartition, write: writeFollowPartition, read: readFollowPartition })
 
@@ -378,12 +389,15 @@ export interface LeaderMessage {
    * controller then treats its metadata as outdated, and redirects its clients to other brokers.
    */
   readonly isCutOff: boolean
+  /** The round trip that the leader has measured on this stream, or 0. */
+  readonly roundTripMicros: number
 }
 export interface LeaderMessageInput {
   readonly push?: readonly PushInput[] | undefined
   readonly heartbeat?: boolean | undefined
   readonly sentMicros?: number | undefined
   readonly isCutOff?: boolean | undefined
+  readonly roundTripMicros?: number | undefined
 }
 function sizeLeaderMessage(message: LeaderMessageInput): number {
   let size = 0
@@ -391,6 +405,7 @@ function sizeLeaderMessage(message: LeaderMessageInput): number {
   if (message.heartbeat !== undefined && message.heartbeat !== false) size += 1 + 1
   if (message.sentMicros !== undefined && message.sentMicros !== 0) size += 2 + sizeSint64(message.sentMicros)
   if (message.isCutOff !== undefined && message.isCutOff !== false) size += 2 + 1
+  if (message.roundTripMicros !== undefined && message.roundTripMicros !== 0) size += 2 + sizeSint64(message.roundTripMicros)
   return size
 }
 function writeLeaderMessage(message: LeaderMessageInput, writer: WireWriter): void {
@@ -407,12 +422,16 @@ function writeLeaderMessage(message: LeaderMessageInput, writer: WireWriter): vo
   if (message.isCutOff !== undefined && message.isCutOff !== false) {
     writer.uint32(168).bool(message.isCutOff)
   }
+  if (message.roundTripMicros !== undefined && message.roundTripMicros !== 0) {
+    writer.uint32(240).sint64(message.roundTripMicros)
+  }
 }
 function readLeaderMessage(reader: Reader, end: number): LeaderMessage {
   const push: Push[] = []
   let heartbeat = false
   let sentMicros = 0
   let isCutOff = false
+  let roundTripMicros = 0
   while (reader.pos < end) {
     const tag = reader.tag()
     switch (tag) {
@@ -428,12 +447,15 @@ function readLeaderMessage(reader: Reader, end: number): LeaderMessage {
       case 168:
         isCutOff = reader.bool()
         break
+      case 240:
+        roundTripMicros = readSint64(reader)
+        break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { push, heartbeat, sentMicros, isCutOff }
+  return { push, heartbeat, sentMicros, isCutOff, roundTripMicros }
 }
 export const LeaderMessage: Codec<LeaderMessage, LeaderMessageInput> = codec({ size: sizeLeaderMessage, write: writeLeaderMessage, read: readLeaderMessage })
 
@@ -461,6 +483,11 @@ export interface Push {
    * It keeps its log start offset.
    */
   readonly afterTier: AfterTier | undefined
+  /**
+   * The follower's `mirror_term` is not the leader's. The follower must remove the records that the two histories do
+   * not share, store the leader's history, and send a new follow request.
+   */
+  readonly mirrorHistory: MirrorHistory | undefined
   readonly highWatermark: number
   readonly logStartOffset: number
   /**
@@ -488,6 +515,7 @@ export interface PushInput {
   readonly resetTo?: number | undefined
   readonly errorCode?: number | undefined
   readonly afterTier?: AfterTierInput | undefined
+  readonly mirrorHistory?: MirrorHistoryInput | undefined
   readonly highWatermark?: number | undefined
   readonly logStartOffset?: number | undefined
   readonly part?: RecordsPartInput | undefined
@@ -504,6 +532,7 @@ function sizePush(message: PushInput): number {
   if (message.resetTo !== undefined) size += 1 + sizeSint64(message.resetTo)
   if (message.errorCode !== undefined) size += 1 + sizeInt32(message.errorCode)
   if (message.afterTier !== undefined) size += 2 + sizeNested(sizeAfterTier(message.afterTier))
+  if (message.mirrorHistory !== undefined) size += 2 + sizeNested(sizeMirrorHistory(message.mirrorHistory))
   if (message.highWatermark !== undefined && message.highWatermark !== 0) size += 1 + sizeSint64(message.highWatermark)
   if (message.logStartOffset !== undefined && message.logStartOffset !== 0) size += 1 + sizeSint64(message.logStartOffset)
   if (message.part !== undefined) size += 2 + sizeNested(sizeRecordsPart(message.part))
@@ -538,6 +567,10 @@ function writePush(message: PushInput, writer: WireWriter): void {
     writer.uint32(170).uint32(sizeAfterTier(message.afterTier))
     writeAfterTier(message.afterTier, writer)
   }
+  if (message.mirrorHistory !== undefined) {
+    writer.uint32(250).uint32(sizeMirrorHistory(message.mirrorHistory))
+    writeMirrorHistory(message.mirrorHistory, writer)
+  }
   if (message.highWatermark !== undefined && message.highWatermark !== 0) {
     writer.uint32(64).sint64(message.highWatermark)
   }
@@ -564,6 +597,7 @@ function readPush(reader: Reader, end: number): Push {
   let resetTo: number | undefined
   let errorCode: number | undefined
   let afterTier: AfterTier | undefined
+  let mirrorHistory: MirrorHistory | undefined
   let highWatermark = 0
   let logStartOffset = 0
   let part: RecordsPart | undefined
@@ -583,23 +617,27 @@ function readPush(reader: Reader, end: number): Push {
         break
       case 34:
         records = readBytes(reader)
-        divergence = resetTo = errorCode = afterTier = undefined
+        divergence = resetTo = errorCode = afterTier = mirrorHistory = undefined
         break
       case 42:
         divergence = readDivergence(reader, readEnd(reader))
-        records = resetTo = errorCode = afterTier = undefined
+        records = resetTo = errorCode = afterTier = mirrorHistory = undefined
         break
       case 48:
         resetTo = readSint64(reader)
-        records = divergence = errorCode = afterTier = undefined
+        records = divergence = errorCode = afterTier = mirrorHistory = undefined
         break
       case 56:
         errorCode = reader.int32()
-        records = divergence = resetTo = afterTier = undefined
+        records = divergence = resetTo = afterTier = mirrorHistory = undefined
         break
       case 170:
         afterTier = readAfterTier(reader, readEnd(reader))
-        records = divergence = resetTo = errorCode = undefined
+        records = divergence = resetTo = errorCode = mirrorHistory = undefined
+        break
+      case 250:
+        mirrorHistory = readMirrorHistory(reader, readEnd(reader))
+        records = divergence = resetTo = errorCode = afterTier = undefined
         break
       case 64:
         highWatermark = readSint64(reader)
@@ -621,7 +659,7 @@ function readPush(reader: Reader, end: number): Push {
     }
   }
   checkEnd(reader, end)
-  return { handle, session, leaderEpoch, records, divergence, resetTo, errorCode, afterTier, highWatermark, logStartOffset, part, tierEndOffset, gapsFrom }
+  return { handle, session, leaderEpoch, records, divergence, resetTo, errorCode, afterTier, mirrorHistory, highWatermark, logStartOffset, part, tierEndOffset, gapsFrom }
 }
 export const Push: Codec<Push, PushInput> = codec({ size: sizePush, write: writePush, read: readPush })
 
@@ -680,6 +718,53 @@ function readAfterTier(reader: Reader, end: number): AfterTier {
   return { endOffset, epochs, producerSnapshot }
 }
 export const AfterTier: Codec<AfterTier, AfterTierInput> = codec({ size: sizeAfterTier, write: writeAfterTier, read: readAfterTier })
+
+/** Shows which leader appended which records to a log that is, or was, copied from another cluster. */
+export interface MirrorHistory {
+  /** The text of the leader's mirror-history file. */
+  readonly history: string
+  /** The leader epochs of the leader's batches. */
+  readonly epochs: readonly EpochStart[]
+}
+export interface MirrorHistoryInput {
+  readonly history?: string | undefined
+  readonly epochs?: readonly EpochStartInput[] | undefined
+}
+function sizeMirrorHistory(message: MirrorHistoryInput): number {
+  let size = 0
+  if (message.history !== undefined && message.history !== '') size += 1 + sizeString(message.history)
+  for (const one of message.epochs ?? []) size += 1 + sizeNested(sizeEpochStart(one))
+  return size
+}
+function writeMirrorHistory(message: MirrorHistoryInput, writer: WireWriter): void {
+  if (message.history !== undefined && message.history !== '') {
+    writer.uint32(10).string(message.history)
+  }
+  for (const one of message.epochs ?? []) {
+    writer.uint32(18).uint32(sizeEpochStart(one))
+    writeEpochStart(one, writer)
+  }
+}
+function readMirrorHistory(reader: Reader, end: number): MirrorHistory {
+  let history = ''
+  const epochs: EpochStart[] = []
+  while (reader.pos < end) {
+    const tag = reader.tag()
+    switch (tag) {
+      case 10:
+        history = reader.string()
+        break
+      case 18:
+        epochs.push(readEpochStart(reader, readEnd(reader)))
+        break
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  checkEnd(reader, end)
+  return { history, epochs }
+}
+export const MirrorHistory: Codec<MirrorHistory, MirrorHistoryInput> = codec({ size: sizeMirrorHistory, write: writeMirrorHistory, read: readMirrorHistory })
 
 export interface EpochStart {
   readonly epoch: number

@@ -17,8 +17,8 @@ interface Options<Outgoing, Incoming> {
   readonly meter: StreamMeter
   /** Ends the duplex stream gracefully, so that messages that were already sent are still delivered. */
   readonly closeDuplex: () => void
-  /** Ends the duplex stream immediately. `isUnsupported` is true if the peer used an optional gRPC feature. */
-  readonly breakDuplex: (message: string, isUnsupported: boolean) => void
+  /** Ends the duplex stream immediately. `isCompressed` is true if the peer sent a compressed message. */
+  readonly breakDuplex: (message: string, isCompressed: boolean) => void
 }
 
 /** A PeerStream on either end of a grpc-js stream. `client-stream.ts` and `server-stream.ts` call `finish`. */
@@ -104,8 +104,8 @@ export class DuplexPeerStream<Outgoing, Incoming> implements PeerStream<Outgoing
     }
   }
 
-  #break(message: string, isUnsupported = false): void {
-    this.#options.breakDuplex(message, isUnsupported)
+  #break(message: string, isCompressed = false): void {
+    this.#options.breakDuplex(message, isCompressed)
     this.finish({ kind: 'broken', message })
   }
 

@@ -1,7 +1,8 @@
 import { isIP } from 'node:net'
-import type { ChannelOptions } from '@grpc/grpc-js'
+import type { ChannelOptions, ServerOptions } from '@grpc/grpc-js'
 import { addressText, type HostPort } from '@gregor/base'
 import type { PeerLimits } from '../limits.ts'
+import { listAlgorithmsOnRejection } from './compression.ts'
 
 function commonOptions(limits: PeerLimits): ChannelOptions {
   return {
@@ -13,8 +14,12 @@ function commonOptions(limits: PeerLimits): ChannelOptions {
   }
 }
 
-export function serverOptions(limits: PeerLimits): ChannelOptions {
-  return { ...commonOptions(limits), 'grpc.max_concurrent_streams': limits.streamsPerConnectionMax }
+export function serverOptions(limits: PeerLimits): ServerOptions {
+  return {
+    ...commonOptions(limits),
+    'grpc.max_concurrent_streams': limits.streamsPerConnectionMax,
+    interceptors: [listAlgorithmsOnRejection]
+  }
 }
 
 export function channelOptions(limits: PeerLimits): ChannelOptions {

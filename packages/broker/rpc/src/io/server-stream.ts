@@ -1,6 +1,7 @@
 import type { ServerDuplexStream, ServiceError } from '@grpc/grpc-js'
-import { Metadata, status as Status } from '@grpc/grpc-js'
+import { status as Status } from '@grpc/grpc-js'
 import type { PeerLimits } from '../limits.ts'
+import { statusOfCompressedMessage, streamHeaders } from './compression.ts'
 import { DuplexPeerStream } from './duplex-peer-stream.ts'
 import { MessagePipe } from './message-pipe.ts'
 import type { StreamMeter } from './meters.ts'
@@ -32,11 +33,10 @@ export function acceptStream<Request, ResponseInput>({
     limits,
     meter,
     closeDuplex: () => call.end(),
-    // gRPC's compression.md prescribes UNIMPLEMENTED if the server does not support the compression algorithm.
-    breakDuplex: (message, isUnsupported) =>
-      endWith(call, isUnsupported ? Status.UNIMPLEMENTED : Status.INTERNAL, message)
+    breakDuplex: (message, isCompressed) =>
+      endWith(call, isCompressed ? statusOfCompressedMessage(call) : Status.INTERNAL, message)
   })
-  call.sendMetadata(new Metadata())
+  call.sendMetadata(streamHeaders())
   pipe.established()
   // When a connection is lost, Node ends the readable side before it reports the loss. We therefore wait, and then
   // check again whether the stream has already ended.

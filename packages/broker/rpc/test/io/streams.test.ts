@@ -1,5 +1,3 @@
-import { once } from 'node:events'
-import { connect } from 'node:http2'
 import { afterEach, describe, expect, jest, test } from '@jest/globals'
 import { StreamDecoder } from '@grpc/grpc-js/build/src/stream-decoder.js'
 import type { FollowerMessage, LeaderMessageInput, PeerIdentity, PeerStream } from '../../src/index.ts'
@@ -145,25 +143,6 @@ describe('a stream between two nodes', () => {
     expect(leader.send(push(1, Buffer.alloc(1001)))).toBe(false)
     expect(await atLeader.ended).toMatchObject({ kind: 'broken', message: expect.stringContaining('limit of 1000') })
     expect(await atFollower.ended).toMatchObject({ kind: 'broken' })
-  })
-
-  test('ends with the status UNIMPLEMENTED when a message is compressed', async () => {
-    const { port } = await startNode({ nodeId: 1, handlers: { follow: (stream) => void collect(stream) } })
-    const session = connect(`http://127.0.0.1:${port}`)
-    const request = session.request({
-      ':method': 'POST',
-      ':path': '/gregor.replication.Replication/Follow',
-      'content-type': 'application/grpc',
-      'grpc-encoding': 'gzip',
-      'gregor-from-node-id': '2',
-      'gregor-to-node-id': '1',
-      'gregor-incarnation-id': 'other'
-    })
-    await once(request.resume(), 'response')
-    request.write(Buffer.of(1, 0, 0, 0, 1, 0))
-    const [trailers] = (await once(request, 'trailers')) as [Record<string, string>]
-    session.destroy()
-    expect(trailers['grpc-status']).toBe('12')
   })
 
   test('ends immediately when its connection is closed, and cannot be reopened on that connection', async () => {

@@ -11,7 +11,7 @@ export const sights = [
   'a leader is in a joint configuration',
   'a learner follows'
 ] as const
-export type Sight = (typeof sights)[number] | 'a lost disk is replaced'
+export type Sight = (typeof sights)[number] | 'a lost disk is replaced' | 'an entry is relayed'
 
 /** The invariants that every group must satisfy at all times. A violation throws an error that names the rule. */
 export class Invariants implements SimObserver {
@@ -182,6 +182,10 @@ export class Invariants implements SimObserver {
     for (const message of messages) {
       this.checkSent(member, message)
       if (message.type === 'vote' && message.transfer) this.seen.add('leadership is handed over')
+      if (message.type === 'append' && message.leader !== undefined && message.entries.length > 0) {
+        ensure(message.entries.at(-1)!.index <= member.node!.status().commitIndex, 'R7: relayed too early', { message })
+        this.seen.add('an entry is relayed')
+      }
       this.network.push(message)
     }
   }

@@ -11,6 +11,8 @@ export interface SimClusterOptions {
   /** If this number exceeds `voters`, the extra members start without a membership and wait to be added. */
   readonly members: number
   readonly viewAhead: boolean
+  /** If true, the extra members start as learners, and the voters relay to them. */
+  readonly relays?: boolean
   readonly config: Partial<RaftConfig>
 }
 
@@ -20,19 +22,22 @@ const nobody: ConfState = { voters: [], votersOutgoing: [], learners: [], learne
 export class SimCluster {
   readonly members: readonly SimNode[]
   readonly invariants = new Invariants()
+  private readonly relays: boolean
   private proposals = 0
   private replacement: DiskReplacement | undefined
 
-  constructor({ seed, voters, members, viewAhead, config }: SimClusterOptions) {
+  constructor({ seed, voters, members, viewAhead, relays = false, config }: SimClusterOptions) {
+    this.relays = relays
     const voterIds = Array.from({ length: voters }, (_, position) => position + 1)
     const spareIds = Array.from({ length: Math.max(0, members - voters) }, (_, position) => voters + position + 1)
     const create = (id: number, confState: ConfState): SimNode => {
       const nodeConfig = { random: seededRandom(seed + id), ...config }
       return new SimNode(id, { confState, viewAhead, config: nodeConfig }, this.invariants)
     }
+    const first = { ...votersOnly(voterIds), learners: relays ? spareIds : [] }
     this.members = [
-      ...voterIds.map((id) => create(id, votersOnly(voterIds))),
-      ...spareIds.map((id) => create(id, nobody))
+      ...voterIds.map((id) => create(id, first)),
+      ...spareIds.map((id) => create(id, relays ? first : nobody))
     ]
     this.invariants.members = this.members
   }
@@ -57,6 +62,7 @@ export class SimCluster {
   }
 
   tick(member: SimNode): void {
+    member.node?.setRelaying(this.relays)
     this.act(member, (node) => node.tick())
   }
 
