@@ -57,6 +57,12 @@ export const controllerMetrics = defineMetrics({
     type: 'gauge',
     help: 'Index of the last metadata log entry that this broker has applied.'
   },
+  peerRoundTrip: {
+    name: 'gregor_peer_round_trip_seconds',
+    type: 'gauge',
+    help: 'The network round trip to each node that this node exchanges messages with, without the time spent in queues.',
+    labels: ['peer']
+  },
   elections: {
     name: 'kafka_controller_kafkacontroller_newactivecontrollerscount',
     type: 'counter',

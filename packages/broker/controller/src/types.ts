@@ -7,7 +7,7 @@ import type {
   ProducerId,
   TopicId
 } from '@gregor/base'
-import type { MetadataDelta, MetadataImage, TopicManifest, TopicOrigin } from '@gregor/metadata'
+import type { LinkChange, MetadataDelta, MetadataImage, TopicManifest, TopicOrigin } from '@gregor/metadata'
 import type { Api } from '@gregor/protocol'
 import type { RaftStatus } from 'raft-ts'
 import type { BalanceReport } from './balance/report.ts'
@@ -47,6 +47,7 @@ export interface IsrChangeOutcome {
   readonly leaderEpoch: LeaderEpoch
   readonly partitionEpoch: PartitionEpoch
   readonly isr: readonly BrokerId[]
+  readonly elr: readonly BrokerId[]
 }
 
 /** A change to the state of a topic's objects in the bucket. Each change is idempotent. */
@@ -115,6 +116,8 @@ export interface ControllerClient {
   allocateProducerIds(): Promise<{ readonly first: ProducerId; readonly count: number }>
   /** Resolves with the controller's reason for rejecting the change, or with undefined on success. */
   changeTier(change: TierChange): Promise<string | undefined>
+  /** Resolves with the metadata index at which the change has taken effect. */
+  changeLinks(change: LinkChange): Promise<number>
   /**
    * Reports that the connection to `peer` broke. Resolves with true if the controller finds that the peer is alive.
    * Resolves with false if the peer is not alive or no controller responds. Never rejects.

@@ -1,5 +1,5 @@
 import type { ConfigurationsImage } from '@gregor/config'
-import { type ConfigRecord, configRecord } from './records.ts'
+import { type ConfigRecord, configRecord, type MetadataRecord } from './records.ts'
 import type { MetadataImage } from './types.ts'
 
 /** A feature of the cluster (KIP-584), together with the levels that this version supports. */
@@ -48,13 +48,21 @@ export const features: readonly Feature[] = [
     firstLevel: 0,
     adds: { 1: 'enforce ACLs for address ranges' }
   },
+  /** Allows share group configs beyond Kafka's limits. An older version would store such a config but clamp it. */
+  {
+    name: 'gregor.share.version',
+    minLevel: 0,
+    maxLevel: 1,
+    firstLevel: 0,
+    adds: { 1: 'apply this number of delivery attempts or this lock duration' }
+  },
   /** The level for Gregor-specific formats, which Kafka's feature levels do not cover. */
   {
     name: 'gregor.version',
     minLevel: 1,
-    maxLevel: 3,
+    maxLevel: 4,
     firstLevel: 1,
-    adds: { 2: 'move partitions', 3: 'keep records in a bucket' }
+    adds: { 2: 'move partitions', 3: 'keep records in a bucket', 4: 'link clusters and span sites' }
   },
   /** Consumer groups, KIP-848. */
   { name: 'group.version', minLevel: 0, maxLevel: 1, firstLevel: 1, fixed: true },
@@ -84,6 +92,8 @@ export const gregorVersion: Feature = features.find(({ name }) => name === 'greg
 export const coordinatorVersion: Feature = features.find(({ name }) => name === 'gregor.coordinator.version')!
 
 export const aclVersion: Feature = features.find(({ name }) => name === 'gregor.acl.version')!
+
+export const shareLimitsVersion: Feature = features.find(({ name }) => name === 'gregor.share.version')!
 
 export const shareVersion: Feature = features.find(({ name }) => name === 'share.version')!
 
@@ -117,6 +127,9 @@ export function levelsOf(supported: string | undefined, { name, minLevel: least,
 /** Finalized levels are stored as configs of a non-Kafka resource type, so that earlier versions preserve them. */
 const RESOURCE_TYPE = 1_000
 const key = 'version'
+
+export const isFeatureRecord = (record: MetadataRecord): boolean =>
+  record.type === 'config' && record.resourceType === RESOURCE_TYPE
 
 export function finalizedLevel(image: Pick<MetadataImage, 'configOverrides'>, { name, firstLevel }: Feature): number {
   return Number(image.configOverrides(RESOURCE_TYPE, name).get(key) ?? firstLevel)

@@ -7,6 +7,8 @@ export { hostOf } from './host-of.ts'
 export { MetadataStore } from './image/metadata-store.ts'
 export { partitionRecord } from './image/image-records.ts'
 export { decodeMetadataBatch, encodeMetadataBatch } from './record-codec.ts'
+export { decodeSnapshot, encodeSnapshot } from './snapshot-codec.ts'
+export { hasLargeClusterFormats, LARGE_CLUSTER_LEVEL, withOnlyChanges } from './partition-changes.ts'
 export { collisionKey, isInternalTopic, internalTopics, TOPIC_NAME_LENGTH_MAX, topicNameProblem } from './topic-name.ts'
 export {
   addingReplicas,
@@ -24,8 +26,10 @@ export {
   finalizedLevel,
   aclVersion,
   gregorVersion,
+  isFeatureRecord,
   levelsOf,
   shareGroupsAreOff,
+  shareLimitsVersion,
   shareVersion,
   supportedFeatures,
   unsupportedFeature,
@@ -56,3 +60,4 @@ export {
 } from './scram-credentials.ts'
 export * from './balance/index.ts'
 export * from './tier/index.ts'
+export * from './links/index.ts'

@@ -1,4 +1,4 @@
-import { type BrokerId, groupBy } from '@gregor/base'
+import { type BrokerId, groupBy, siteOfRack } from '@gregor/base'
 
 export interface PlacementBroker {
   readonly id: BrokerId
@@ -16,26 +16,33 @@ export interface PlacementRequest {
   readonly start: number
   /** The index of the first new partition, if partitions are being added to an existing topic. */
   readonly firstPartition?: number
+  /** Ranks the brokers as leaders. Only the brokers with the lowest rank come first in a replica list. */
+  readonly leaderRank?: (broker: BrokerId) => number
 }
 
 /**
  * Returns the replicas of each partition, preferred leader first. Leaders are distributed evenly. The replicas of a
- * partition are on different brokers. Where possible, they are in different racks or, failing that, on different hosts.
- * A leader's followers change with each round, so that the load of a dead broker is spread over all other brokers.
+ * partition are on different brokers. Where possible, they are in different sites or, failing that, in different racks
+ * or on different hosts. A leader's followers change with each round, so that the load of a dead broker is spread over all other brokers.
  */
 export function placeReplicas(request: PlacementRequest): BrokerId[][] {
   const sorted = request.brokers.toSorted((left, right) => left.id - right.id)
-  const ring = interleave(interleave(sorted, hostOf), rackOf)
-  const { partitionCount, replicationFactor, start, firstPartition = 0 } = request
+  const ring = interleave(interleave(interleave(sorted, hostOf), rackOf), siteOf)
+  const { partitionCount, replicationFactor, start, firstPartition = 0, leaderRank = () => 0 } = request
+  const ranks = ring.map(({ id }) => leaderRank(id))
+  const best = Math.min(...ranks)
+  const leaders = ranks.flatMap((rank, place) => (rank === best ? place : []))
   return Array.from({ length: partitionCount }, (_, index) => {
     const turn = firstPartition + index
-    const leader = (start + turn) % ring.length
-    const shift = Math.floor((start + turn) / ring.length)
-    return replicasFrom(ring, leader, shift, replicationFactor)
+    const leader = leaders[(start + turn) % leaders.length]!
+    const shift = Math.floor((start + turn) / leaders.length)
+    return replicasFrom(ring, leader, shift, replicationFactor).sort(
+      (left, right) => leaderRank(left) - leaderRank(right)
+    )
   })
 }
 
-/** Picks the leader and then the next brokers in the ring. Prefers unused racks, then unused hosts. */
+/** Picks the leader and then the next brokers in the ring. Prefers unused sites, then racks, then hosts. */
 function replicasFrom(ring: readonly PlacementBroker[], leader: number, shift: number, count: number): BrokerId[] {
   const first = ring[leader]!
   const others = Array.from({ length: ring.length - 1 }, (_, step) => {
@@ -47,7 +54,9 @@ function replicasFrom(ring: readonly PlacementBroker[], leader: number, shift: n
     const uses = (broker: PlacementBroker, groupOf: GroupOf): number =>
       chosen.filter((other) => groupOf(other) === groupOf(broker)).length
     const isBetter = (left: PlacementBroker, right: PlacementBroker): boolean =>
-      (uses(left, rackOf) - uses(right, rackOf) || uses(left, hostOf) - uses(right, hostOf)) < 0
+      (uses(left, siteOf) - uses(right, siteOf) ||
+        uses(left, rackOf) - uses(right, rackOf) ||
+        uses(left, hostOf) - uses(right, hostOf)) < 0
     const candidates = others.filter((broker) => !chosen.includes(broker))
     chosen.push(candidates.reduce((best, broker) => (isBetter(broker, best) ? broker : best)))
   }
@@ -58,6 +67,7 @@ type GroupOf = (broker: PlacementBroker) => string | BrokerId
 
 /** A broker without a rack is treated as being in a rack of its own. */
 const rackOf: GroupOf = ({ id, rack }) => rack ?? id
+const siteOf: GroupOf = ({ id, rack }) => (rack === undefined ? id : siteOfRack(rack))
 const hostOf: GroupOf = ({ id, host }) => host ?? id
 
 /** Orders brokers round-robin by group, so that neighbors are in different groups. */

@@ -15,13 +15,21 @@ import {
   type ConfigRecordInput,
   type MetadataRecord as WireRecord,
   type MetadataRecordInput,
+  type ChangedPartition as WireChange,
+  type ChangedPartitionInput,
   type PartitionRecord as WirePartition,
   type RegisterBrokerRecord as WireRegistration,
   type RegisterBrokerRecordInput
 } from '@gregor/rpc'
 import { type Acl, aclOfText, aclText } from './acls/acl.ts'
 import { reassignmentFromWire, REASSIGNMENT_RESOURCE_TYPE, reassignmentToWire } from './reassignment.ts'
-import type { BrokerFencingRecord, MetadataRecord, PartitionRecord, RegisterBrokerRecord } from './records.ts'
+import type {
+  BrokerFencingRecord,
+  ChangedFields,
+  MetadataRecord,
+  PartitionRecord,
+  RegisterBrokerRecord
+} from './records.ts'
 import type { BrokerRegistration } from './types.ts'
 
 /** Encodes records as the payload of a Raft entry or a snapshot. The records take effect atomically. */
@@ -50,6 +58,8 @@ function toWire(record: MetadataRecord): MetadataRecordInput {
       return { removeTopic: record }
     case 'partition':
       return { partition: record }
+    case 'partitionChanges':
+      return { partitionChanges: { topicId: record.topicId, changes: record.changes.map(changeToWire) } }
     case 'config':
       return { config: record }
     case 'producerIds':
@@ -89,6 +99,10 @@ function registrationToWire({ id, epoch, rack, ...rest }: BrokerRegistration): R
 
 function fromWire(record: WireRecord): MetadataRecord {
   if (record.partition !== undefined) return partitionFromWire(record.partition)
+  if (record.partitionChanges !== undefined) {
+    const { topicId, changes } = record.partitionChanges
+    return { type: 'partitionChanges', topicId: TopicId(topicId), changes: changes.map(changeFromWire) }
+  }
   if (record.registerBroker !== undefined) return registrationFromWire(record.registerBroker)
   if (record.brokerFencing !== undefined) return fencingFromWire(record.brokerFencing)
   if (record.topic !== undefined) {
@@ -123,6 +137,34 @@ function partitionFromWire(record: WirePartition): PartitionRecord {
     leader: BrokerId(record.leader),
     leaderEpoch: LeaderEpoch(record.leaderEpoch),
     partitionEpoch: PartitionEpoch(record.partitionEpoch)
+  }
+}
+
+function changeToWire(change: ChangedFields): ChangedPartitionInput {
+  const { partition, partitionEpoch, replicas, isr, elr, lastKnownElr, leader, leaderEpoch } = change
+  return {
+    partition,
+    partitionEpoch,
+    replicas: replicas && { ids: replicas },
+    isr: isr && { ids: isr },
+    elr: elr && { ids: elr },
+    lastKnownElr: lastKnownElr && { ids: lastKnownElr },
+    leader,
+    leaderEpoch
+  }
+}
+
+function changeFromWire(change: WireChange): ChangedFields {
+  const { replicas, isr, elr, lastKnownElr, leader, leaderEpoch } = change
+  return {
+    partition: PartitionIndex(change.partition),
+    partitionEpoch: PartitionEpoch(change.partitionEpoch),
+    replicas: replicas && brokersFromWire(replicas.ids),
+    isr: isr && brokersFromWire(isr.ids),
+    elr: elr && brokersFromWire(elr.ids),
+    lastKnownElr: lastKnownElr && brokersFromWire(lastKnownElr.ids),
+    leader: leader === undefined ? undefined : BrokerId(leader),
+    leaderEpoch: leaderEpoch === undefined ? undefined : LeaderEpoch(leaderEpoch)
   }
 }
 

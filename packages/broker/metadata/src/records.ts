@@ -12,6 +12,7 @@ export type MetadataRecord =
   | TopicRecord
   | RemoveTopicRecord
   | PartitionRecord
+  | PartitionChangesRecord
   | ConfigRecord
   | ProducerIdsRecord
   | QuorumMemberRecord
@@ -62,6 +63,20 @@ export interface RemoveTopicRecord {
 /** The complete state of a new or changed partition. The partitions of a topic are created in order. */
 export interface PartitionRecord extends Omit<PartitionImage, 'topic'> {
   readonly type: 'partition'
+}
+
+/** A shorter form of consecutive records that change existing partitions of one topic. */
+export interface PartitionChangesRecord {
+  readonly type: 'partitionChanges'
+  readonly topicId: TopicId
+  readonly changes: readonly ChangedFields[]
+}
+
+type ChangeableField = Exclude<keyof PartitionRecord, 'type' | 'topicId' | 'partition' | 'partitionEpoch'>
+
+/** One change to a partition. A field is undefined if it keeps its value. */
+export type ChangedFields = Pick<PartitionRecord, 'partition' | 'partitionEpoch'> & {
+  readonly [Field in ChangeableField]: PartitionRecord[Field] | undefined
 }
 
 /** Sets one key of a resource, or removes it if the value is undefined. */

@@ -23,6 +23,7 @@ import { balanceCluster } from '../core/balance/balance-cluster.ts'
 import { copiedBy, nextMoves, stillApplies } from '../core/balance/next-moves.ts'
 import { balanceObstacle, lostMoves, movesBlocker } from '../core/balance/obstacles.ts'
 import type { ReportedDir } from '../core/balance/replica-loads.ts'
+import { type UnsettledBrokers, unsettledBrokers, withoutUnsettled } from '../core/balance/unsettled-brokers.ts'
 import type { ActiveController } from '../node/active-controller.ts'
 import { keyOf, MoveLedger } from './move-ledger.ts'
 import type { BalanceReport, PlannedMove, StuckReplica } from './report.ts'
@@ -100,10 +101,13 @@ export class Balancer {
   async report(): Promise<BalanceReport> {
     await this.#collectReports(REPORT_AGE_MAX_MS)
     const cluster = this.#cluster()
-    const moves = await this.#runInSlices(planMoves(cluster, { movesMax: MOVES_PER_PLAN }))
+    const unsettled = this.#unsettled()
+    const possible = await this.#plan(cluster, unsettled)
+    const [awaited] = possible.length === 0 ? unsettled.values() : []
+    const moves = awaited === undefined ? possible : await this.#plan(cluster)
     const notes = moves.length > 0 ? [] : (await this.#runInSlices(unevenSites(cluster))).map(explainUnevenSite)
     const stuck = await this.#stuck(cluster, moves)
-    const reason = await this.#obstacle()
+    const reason = (await this.#obstacle(unsettled)) ?? awaited
     const moving = this.#ledger.running.length
     const state = !this.#isEnabled ? 'off' : moving > 0 ? 'moving' : moves.length === 0 ? 'balanced' : 'waiting'
     return { state, reason, moving, moves: moves.map(describe), notes, stuck }
@@ -119,7 +123,7 @@ export class Balancer {
         const { partition, reason } = replica
         // A replica that is held back by rack or host placement will eventually move to a worse rack or host. If the
         // plan is full, that may be the only reason why the move is not in the plan.
-        const mayFollow = (reason.kind === 'racks' || reason.kind === 'hosts') && moves.length === MOVES_PER_PLAN
+        const mayFollow = ['sites', 'racks', 'hosts'].includes(reason.kind) && moves.length === MOVES_PER_PLAN
         if (mayFollow || planned.has(keyOf(partition))) continue
         const text = explainUnplaceable(replica)
         stuck.push({ topic: partition.topic, partition: partition.partition, broker, text })
@@ -141,10 +145,23 @@ export class Balancer {
     return this.#values['gregor.balance.enable']
   }
 
-  async #obstacle(): Promise<string | undefined> {
-    const { active, clock } = this.#options
+  #unsettled(): UnsettledBrokers {
+    return unsettledBrokers(this.#options.active.core.state, this.#options.clock.monotonicMs())
+  }
+
+  /** Balancing leaves out the unsettled brokers. However, a broker that has just started can replace a leaving one. */
+  async #plan(cluster: BalanceCluster, unsettled: UnsettledBrokers = new Map()): Promise<Move[]> {
+    const plan = (view: BalanceCluster): Promise<Move[]> =>
+      this.#runInSlices(planMoves(view, { movesMax: MOVES_PER_PLAN }))
+    if (unsettled.size === 0) return plan(cluster)
+    const required = hasLeaving(cluster) ? (await plan(cluster)).filter(isRequired) : []
+    if (required.length > 0) return required
+    return (await plan(withoutUnsettled(cluster, unsettled))).filter((move) => !isRequired(move))
+  }
+
+  async #obstacle(unsettled: UnsettledBrokers): Promise<string | undefined> {
     if (this.#ledger.hasForeign(this.#image)) return 'a manual reassignment is in progress'
-    return this.#runInSlices(balanceObstacle(active.core.state, clock.monotonicMs()))
+    return this.#runInSlices(balanceObstacle(this.#options.active.core.state, unsettled))
   }
 
   #roundAfter(delayMs: number): void {
@@ -178,9 +195,10 @@ export class Balancer {
     await this.#collectReports(REPORT_AGE_MAX_MS)
     this.#isStale = false
     this.#waiting = []
-    const mayBalance = this.#isEnabled && (await this.#obstacle()) === undefined
+    const mayBalance = this.#isEnabled && (await this.#obstacle(this.#unsettled())) === undefined
+    const unsettled = this.#unsettled()
     const cluster = this.#cluster()
-    const isAnyLeaving = [...cluster.brokers].some(({ state }) => state === 'leaving')
+    const isAnyLeaving = hasLeaving(cluster)
     // A broker that stays down is eventually treated as leaving the cluster, even if the metadata does not change.
     const isAnyAway = [...cluster.brokers].some(({ state }) => state === 'away')
     if ((!mayBalance && !isAnyLeaving) || movesBlocker(this.#options.active.core.state) !== undefined) {
@@ -189,12 +207,14 @@ export class Balancer {
       return
     }
     if (isAnyLeaving) await this.#moveLeadersAway(cluster)
-    const moves = await this.#runInSlices(planMoves(cluster, { movesMax: MOVES_PER_PLAN }))
-    this.#waiting = moves.filter(({ reason }) => mayBalance || reason.kind === 'leaving')
-    this.#isStale ||= isAnyAway && this.#waiting.length === 0
+    const moves = await this.#plan(cluster, unsettled)
+    this.#waiting = moves.filter((move) => mayBalance || isRequired(move))
+    // A broker also becomes settled without a metadata change.
+    this.#isStale ||= (isAnyAway || unsettled.size > 0) && this.#waiting.length === 0
     await this.#beginMoves()
     if (!mayBalance || moves.length > 0 || !this.#values['auto.leader.rebalance.enable']) return
-    await this.#changeLeaders(await this.#runInSlices(planLeaders(cluster, { changesMax: LEADERS_PER_PLAN })))
+    const settled = withoutUnsettled(cluster, unsettled)
+    await this.#changeLeaders(await this.#runInSlices(planLeaders(settled, { changesMax: LEADERS_PER_PLAN })))
   }
 
   async #moveLeadersAway(cluster: BalanceCluster): Promise<void> {
@@ -319,6 +339,10 @@ export class Balancer {
     }
   }
 }
+
+const hasLeaving = ({ brokers }: BalanceCluster): boolean => [...brokers].some(({ state }) => state === 'leaving')
+
+const isRequired = ({ reason }: Move): boolean => reason.kind === 'leaving'
 
 /** Finishing a move also shrinks the ISR, but in that case the removed brokers are no longer replicas. */
 const hasLostFollower = ({ before, after }: MetadataDelta['partitions'][number]): boolean =>

@@ -36,6 +36,7 @@ export interface BrokerLifecycleOptions {
   readonly leader: LeaderTracker
   readonly linkTo: (controller: BrokerId) => ControllerLink | undefined
   readonly heartbeatIntervalMs: number
+  readonly onRoundTrip?: (controller: BrokerId, roundTripMs: number) => void
   readonly clock: Clock
   readonly scheduler: Scheduler
   readonly logger: Logger
@@ -66,6 +67,9 @@ export class BrokerSession implements BrokerLifecycle {
   #fenced = true
   unansweredSinceMs: number | undefined
   readonly #skew = new ClockSkew()
+  /** When each unanswered heartbeat of this session was sent. The controller responds to them in order. */
+  #sentMs: number[] = []
+  #roundTripMs = 0
   #session: Session | undefined
   #controller: BrokerId = NO_BROKER
   #timer: Timer | undefined
@@ -148,6 +152,8 @@ export class BrokerSession implements BrokerLifecycle {
     const session = link.session()
     this.#session = session
     this.#skew.forget()
+    this.#sentMs = []
+    this.#roundTripMs = 0
     session.listen({
       onMessage: (message) => this.#handle(session, message),
       onEnd: ({ kind, message }) => this.#ended(session, `${kind}: ${message}`)
@@ -188,6 +194,7 @@ export class BrokerSession implements BrokerLifecycle {
 
   #onHeartbeatResponse({ fenced, mayShutDown, wallMs }: HeartbeatReply): void {
     this.unansweredSinceMs = undefined
+    this.#measureRoundTrip()
     this.#compareClocks(wallMs)
     if (fenced && !this.#fenced) this.#options.logger.warn({ epoch: this.#epoch }, 'this broker is fenced')
     this.#fenced = fenced
@@ -195,6 +202,14 @@ export class BrokerSession implements BrokerLifecycle {
     if (mayShutDown) this.#shutdown?.(true)
     const eager = fenced || this.#shutdown !== undefined
     this.#later(eager ? EAGER_INTERVAL_MS : this.#options.heartbeatIntervalMs, () => this.#heartbeat())
+  }
+
+  #measureRoundTrip(): void {
+    const { clock, nodeId, onRoundTrip } = this.#options
+    const sentMs = this.#sentMs.shift()
+    if (sentMs === undefined || this.#controller === nodeId) return
+    this.#roundTripMs = clock.monotonicMs() - sentMs
+    onRoundTrip?.(this.#controller, this.#roundTripMs)
   }
 
   #compareClocks(controllerMs: number): void {
@@ -230,6 +245,7 @@ export class BrokerSession implements BrokerLifecycle {
     if (logEnds !== undefined) this.#reportedOn = this.#session
     this.unansweredSinceMs ??= clock.monotonicMs()
     this.#skew.asked(clock.monotonicMs())
+    this.#sentMs.push(clock.monotonicMs())
     this.#session.send({
       heartbeat: {
         brokerEpoch: this.#epoch,
@@ -237,7 +253,8 @@ export class BrokerSession implements BrokerLifecycle {
         logEnds,
         wantShutdown,
         lacksRoom: lacksRoom(),
-        cordoned: isCordoned()
+        cordoned: isCordoned(),
+        roundTripMicros: Math.round(this.#roundTripMs * 1000)
       }
     })
     // The next heartbeat is scheduled when the response arrives. If no response arrives, this timer resends the current

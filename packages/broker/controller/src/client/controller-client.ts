@@ -11,6 +11,7 @@ import {
   type Clock,
   type Random
 } from '@gregor/base'
+import type { LinkChange } from '@gregor/metadata'
 import { ApiKey, ErrorCode, errorInfo, ProtocolError, Reader, Writer, type Api } from '@gregor/protocol'
 import {
   defaultPeerLimits,
@@ -110,6 +111,14 @@ export class RetryingControllerClient implements ControllerClient {
     return errorCode === ErrorCode.NONE ? undefined : errorMessage
   }
 
+  async changeLinks(change: LinkChange): Promise<number> {
+    const request = { linkChange: { json: JSON.stringify(change) } }
+    const requestOptions = { what: 'LinkChange', timeoutMs: this.#options.requestTimeoutMs }
+    const { linkChange, errorCode, errorMessage } = await this.#request(() => request, requestOptions)
+    if (linkChange === undefined) throw new ProtocolError(errorInfo(errorCode).code, errorMessage)
+    return linkChange.index
+  }
+
   async reportPeerDown(peer: BrokerId): Promise<boolean> {
     const { nodeId, leader, suspectLeader } = this.#options
     if (peer === leader.leader) {
@@ -198,7 +207,7 @@ function rejectionError(what: string, { errorCode, errorMessage }: CallResponse)
 }
 
 function isrOutcome(outcome: AlterPartitionResponse['partitions'][number]): IsrChangeOutcome {
-  const { topicId, partition, errorCode, leader, leaderEpoch, partitionEpoch, isr } = outcome
+  const { topicId, partition, errorCode, leader, leaderEpoch, partitionEpoch, isr, elr } = outcome
   return {
     topicId: TopicId(topicId),
     partition: PartitionIndex(partition),
@@ -206,11 +215,12 @@ function isrOutcome(outcome: AlterPartitionResponse['partitions'][number]): IsrC
     leader: BrokerId(leader),
     leaderEpoch: LeaderEpoch(leaderEpoch),
     partitionEpoch: PartitionEpoch(partitionEpoch),
-    isr: isr as readonly BrokerId[]
+    isr: isr as readonly BrokerId[],
+    elr: elr as readonly BrokerId[]
   }
 }
 
 function failedOutcome({ topicId, partition }: IsrChange, errorCode: number): IsrChangeOutcome {
-  const state = { leader: NO_BROKER, leaderEpoch: LeaderEpoch(-1), partitionEpoch: PartitionEpoch(-1), isr: [] }
-  return { topicId, partition, errorCode, ...state }
+  const state = { leader: NO_BROKER, leaderEpoch: LeaderEpoch(-1), partitionEpoch: PartitionEpoch(-1) }
+  return { topicId, partition, errorCode, ...state, isr: [], elr: [] }
 }

@@ -150,10 +150,10 @@ function failed(change: IsrChange, errorCode: number, partition?: PartitionImage
   return { outcome: responseOf(change, errorCode, partition), records: [] }
 }
 
-type Versions = Pick<IsrChangeOutcome, 'leader' | 'leaderEpoch' | 'partitionEpoch' | 'isr'>
-const unknown = { leader: -1, leaderEpoch: -1, partitionEpoch: -1, isr: [] } as unknown as Versions
+type Versions = Pick<IsrChangeOutcome, 'leader' | 'leaderEpoch' | 'partitionEpoch' | 'isr' | 'elr'>
+const unknown = { leader: -1, leaderEpoch: -1, partitionEpoch: -1, isr: [], elr: [] } as unknown as Versions
 
 function responseOf({ topicId, partition }: IsrChange, errorCode: number, state: Versions = unknown): IsrChangeOutcome {
-  const { leader, leaderEpoch, partitionEpoch, isr } = state
-  return { topicId, partition, errorCode, leader, leaderEpoch, partitionEpoch, isr }
+  const { leader, leaderEpoch, partitionEpoch, isr, elr } = state
+  return { topicId, partition, errorCode, leader, leaderEpoch, partitionEpoch, isr, elr }
 }

@@ -12,9 +12,14 @@ import { completeMoves } from './move-partition.ts'
 import { MutationQuotas } from './mutation-quotas.ts'
 import { lastIndexOf, type Operation, type Outcome } from './outcome.ts'
 import { PreferredLeaders } from './preferred-leaders.ts'
-import { electMissingLeaders, repairPartitions } from './repair.ts'
+import { dropStaleEligible, electMissingLeaders, repairPartitions } from './repair.ts'
+import { ReplicaOrder } from './sites/leader-racks.ts'
+import { shareDefault } from './sites/site-configs.ts'
 import type { ControllerState, OperationContext } from './state.ts'
 import { beginTerm } from './tier/tier-changes.ts'
+
+const changesMinimum = (record: MetadataRecord): boolean =>
+  record.type === 'config' && record.key.startsWith('min.insync.')
 
 /** A longer gap between ticks means that the process was paused. Heartbeats missed during a pause are ignored. */
 const TICK_GAP_MAX_MS = 1_000
@@ -30,7 +35,10 @@ export class ControllerCore {
   readonly #preferred: PreferredLeaders
   readonly #expiredTokens = new ExpiredTokens()
   readonly #endedPlacements = new EndedPlacements()
+  readonly #replicaOrder = new ReplicaOrder()
   #lastTickMs: number
+  /** Whether a minimum or a rack has changed since `dropStaleEligible` last ran. */
+  #eligibleDue = false
   #leadersMissing = false
   /** A config change, an election or a controller failover may allow reassignments to complete. */
   #movesDue = true
@@ -51,13 +59,18 @@ export class ControllerCore {
   }
 
   decide<Response>(operation: Operation<Response>, context: OperationContext): Outcome<Response> {
-    return operation(this.state, context)
+    const outcome = operation(this.state, context)
+    if (!this.#eligibleDue || !outcome.records.some(changesMinimum)) return outcome
+    // The next tick could no longer recognize the stale eligible replicas if this operation raises a minimum again.
+    return { ...outcome, records: [...dropStaleEligible(this.state), ...outcome.records] }
   }
 
   /** Called when the records of an outcome have been appended to the log at `index`. */
   proposed(index: number, records: readonly MetadataRecord[], nowMs: number): void {
     for (const record of records) {
       if (record.type === 'config') this.#leadersMissing = this.#movesDue = true
+      if (changesMinimum(record) || this.#changesRack(record)) this.#eligibleDue = true
+      this.#replicaOrder.note(record)
       if (record.type !== 'partition') continue
       const before = this.state.image.partition(record.topicId, record.partition)
       if (before === undefined) continue
@@ -103,6 +116,8 @@ export class ControllerCore {
       this.#lastTickMs = nowMs
       const silent = this.#silentBroker(nowMs)
       if (silent !== undefined) return this.fenceBroker(silent)(state, context)
+      const ofRules = this.#applyRules()
+      if (ofRules.length > 0) return { records: ofRules, response: undefined }
       if (this.#leadersMissing) {
         this.#leadersMissing = false
         const records = electMissingLeaders(state)
@@ -129,6 +144,20 @@ export class ControllerCore {
       if (session?.epoch === epoch) session.catchUpIndex = lastIndexOf(records, context)
       return { records, response: undefined }
     }
+  }
+
+  #changesRack(record: MetadataRecord): boolean {
+    if (record.type !== 'registerBroker') return false
+    return this.state.image.brokers.get(record.registration.id)?.rack !== record.registration.rack
+  }
+
+  /** Returns the next records that bring the partitions in line with the configs and the racks. */
+  #applyRules(): readonly MetadataRecord[] {
+    const stale = this.#eligibleDue ? dropStaleEligible(this.state) : []
+    this.#eligibleDue = false
+    if (stale.length > 0) return stale
+    const shared = shareDefault(this.state)
+    return 'code' in shared || shared.length === 0 ? this.#replicaOrder.due(this.state) : shared
   }
 
   #silentBroker(nowMs: number): { readonly id: BrokerId; readonly epoch: BrokerEpoch } | undefined {

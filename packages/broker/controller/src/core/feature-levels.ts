@@ -4,6 +4,7 @@ import {
   featureRecord,
   features,
   finalizedLevel,
+  hasLargeClusterFormats,
   internalTopics,
   levelsOf,
   type LevelRange,
@@ -96,4 +97,13 @@ export function whyLevelIsFinal(image: Pick<MetadataImage, 'topicByName'>, featu
   const { consumerOffsets, transactionState, shareGroupState } = internalTopics
   const topic = [consumerOffsets, transactionState, shareGroupState].find((name) => image.topicByName(name))
   return topic && `The level cannot change, because it determines which partition of ${topic} holds each record.`
+}
+
+/** A node removes the newer record formats from its metadata log when it applies a downgrade, so it must be running. */
+export function whyLogsAreUnreadable({ image }: ControllerState): string | undefined {
+  const down = hasLargeClusterFormats(image) ? [...image.brokers.values()].find(({ fenced }) => fenced) : undefined
+  return (
+    down &&
+    `Broker ${down.id} is down, so it cannot convert its metadata log for an earlier version. First start it with the current version, or remove it.`
+  )
 }

@@ -1,4 +1,4 @@
-import type { BrokerId } from '@gregor/base'
+import { type BrokerId, isEnoughInSync, siteRuleOf, staying } from '@gregor/base'
 import {
   addingReplicas,
   type MetadataRecord,
@@ -30,7 +30,7 @@ export interface Move {
 export function movePartition(state: ControllerState, move: Move): readonly MetadataRecord[] {
   const { partition, reassignment, rules } = move
   const { topicId, partition: index } = partition
-  const over = mayComplete(move)
+  const over = mayComplete(state, move)
   const replicas = over ? reassignment.target : replicasWhileMoving(reassignment)
   const isr = move.isr.filter((broker) => replicas.includes(broker))
   const mayLead = (broker: BrokerId): boolean => canLead(state, broker)
@@ -39,10 +39,11 @@ export function movePartition(state: ControllerState, move: Move): readonly Meta
   // The replica list may stay the same even when the target changes or the reassignment completes.
   const newVersion = !isSameMove(state.image.reassignment(topicId, index), next)
   const newEpoch = partition.replicas.some((broker) => !replicas.includes(broker))
+  const sites = siteRuleOf(state.image, rules.minSites, next ?? staying(replicas))
   const record = changePartition(
     partition,
     { replicas, isr, newEpoch, newVersion },
-    { canLead: mayLead, minIsr: Math.min(rules.minIsr, required), unclean: allowsUnclean(partition, rules) }
+    { canLead: mayLead, minIsr: Math.min(rules.minIsr, required), sites, unclean: allowsUnclean(partition, rules) }
   )
   if (record === undefined) return []
   return newVersion ? [record, { type: 'reassignment', topicId, partition: index, reassignment: next }] : [record]
@@ -58,14 +59,15 @@ function isSameMove(left: Reassignment | undefined, right: Reassignment | undefi
  * (Kafka requires only one target replica in the ISR.) If the replication factor is being lowered, all target replicas
  * must be in sync.
  */
-function mayComplete({ reassignment, isr, rules }: Move): boolean {
+function mayComplete({ image }: ControllerState, { reassignment, isr, rules }: Move): boolean {
   const { original, target } = reassignment
   const needed = target.length < original.length ? target : addingReplicas(reassignment)
   if (!needed.every((broker) => isr.includes(broker))) return false
   // Nothing is copied and nothing is deleted when only the order changes.
   if (needed.length === 0 && target.length === original.length) return true
-  const staying = target.filter((broker) => isr.includes(broker))
-  return staying.length >= Math.max(1, Math.min(rules.minIsr, target.length))
+  const inSync = target.filter((broker) => isr.includes(broker))
+  const sites = siteRuleOf(image, rules.minSites, staying(target))
+  return isEnoughInSync(inSync, Math.max(1, Math.min(rules.minIsr, target.length)), sites)
 }
 
 /**
@@ -81,7 +83,7 @@ export function completeMoves(state: ControllerState): MetadataRecord[] {
       const partition = state.image.partition(topicId, index)
       if (partition === undefined) continue
       const move = { partition, reassignment, isr: partition.isr, rules: rules(partition.topic) }
-      if (mayComplete(move)) records.push(...movePartition(state, move))
+      if (mayComplete(state, move)) records.push(...movePartition(state, move))
       if (records.length >= REQUEST_RECORDS_MAX) return records
     }
   }

@@ -1,4 +1,4 @@
-import { LeaderEpoch, NO_BROKER, PartitionEpoch, type BrokerId } from '@gregor/base'
+import { LeaderEpoch, NO_BROKER, PartitionEpoch, type BrokerId, isEnoughInSync, type SiteRule } from '@gregor/base'
 import type { PartitionImage, PartitionRecord } from '@gregor/metadata'
 
 /** The inputs to a partition change that are not part of the partition's own state. */
@@ -6,6 +6,8 @@ export interface PartitionRules {
   readonly canLead: (broker: BrokerId) => boolean
   /** The topic's `min.insync.replicas`, capped at its replication factor. */
   readonly minIsr: number
+  /** What `min.insync.racks` requires, if anything. */
+  readonly sites?: SiteRule | undefined
   /** True if the topic sets `unclean.leader.election.enable`, or if an unclean election was explicitly requested. */
   readonly unclean: boolean
 }
@@ -63,8 +65,8 @@ export function changePartition(
 }
 
 /**
- * The high watermark does not advance while the ISR is smaller than min.insync.replicas. Replicas that leave the ISR
- * during that time still have every committed record, so they remain eligible for leadership (KIP-966).
+ * The high watermark does not advance while the ISR is below min.insync.replicas or min.insync.racks. Replicas that
+ * leave the ISR during that time still have every committed record, so they remain eligible for leadership (KIP-966).
  */
 function nextMembership(
   partition: PartitionImage,
@@ -75,8 +77,10 @@ function nextMembership(
   const { replicas } = change
   const trusted = (broker: BrokerId): boolean => broker !== change.untrusted && broker !== change.wiped
   const isr = (change.isr ?? partition.isr).filter(trusted)
-  if (isr.length >= rules.minIsr) return { isr, elr: [], lastKnownElr: [] }
-  const were = replicas.filter((broker) => partition.elr.includes(broker) || partition.isr.includes(broker))
+  if (isEnoughInSync(isr, rules.minIsr, rules.sites)) return { isr, elr: [], lastKnownElr: [] }
+  // If a lowered minimum has made the previous ISR sufficient, the leader has committed records without the ELR.
+  const eligible = isEnoughInSync(partition.isr, rules.minIsr, rules.sites) ? [] : partition.elr
+  const were = replicas.filter((broker) => eligible.includes(broker) || partition.isr.includes(broker))
   const elr = were.filter((broker) => !isr.includes(broker) && trusted(broker))
   const known = partition.lastKnownElr.filter((broker) => broker !== change.wiped && replicas.includes(broker))
   if (isr.length > 0 || elr.length > 0 || known.length > 0) return { isr, elr, lastKnownElr: known }
@@ -113,8 +117,8 @@ function elect(
   return { ...now, leader: NO_BROKER }
 }
 
-function leadAlone(leader: BrokerId, now: Membership, { minIsr }: PartitionRules): Membership & { leader: BrokerId } {
-  const elr = minIsr > 1 ? now.elr.filter((broker) => broker !== leader) : []
+function leadAlone(leader: BrokerId, now: Membership, rules: PartitionRules): Membership & { leader: BrokerId } {
+  const elr = isEnoughInSync([leader], rules.minIsr, rules.sites) ? [] : now.elr.filter((broker) => broker !== leader)
   return { isr: [leader], elr, lastKnownElr: [], leader }
 }
 

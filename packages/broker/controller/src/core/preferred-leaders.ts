@@ -3,6 +3,7 @@ import type { BrokerConfigValues } from '@gregor/config'
 import type { MetadataRecord, PartitionImage } from '@gregor/metadata'
 import { REQUEST_RECORDS_MAX } from './outcome.ts'
 import { changePartition } from './partition-change.ts'
+import { betterLeader, leaderRankOf } from './sites/leader-racks.ts'
 import { canTakeOver, type ControllerState } from './state.ts'
 import { partitionRules, topicRules } from './topic-rules.ts'
 
@@ -23,6 +24,8 @@ const checkIntervalMs = (config: RebalanceConfig): number => config['leader.imba
 export class PreferredLeaders {
   /** Maps each preferred leader that has rejoined an ISR to the time at which it will get its leadership back. */
   readonly #returning = new Map<BrokerId, number>()
+  /** Like `returning`, but for other replicas that precede the leader. They matter only for `gregor.leader.racks`. */
+  readonly #preceding = new Map<BrokerId, number>()
   #checkAllAtMs: number
 
   constructor(nowMs: number, config: RebalanceConfig) {
@@ -31,6 +34,11 @@ export class PreferredLeaders {
 
   noteIsr(before: PartitionImage, after: Pick<PartitionImage, 'isr' | 'leader'>, nowMs: number): void {
     const preferred = before.replicas[0]!
+    for (const broker of before.replicas) {
+      if (broker === after.leader) break
+      const hasJoined = broker !== preferred && after.isr.includes(broker) && !before.isr.includes(broker)
+      if (hasJoined) this.#preceding.set(broker, nowMs + PREFERRED_RETURN_DELAY_MS)
+    }
     if (after.leader === preferred || before.isr.includes(preferred) || !after.isr.includes(preferred)) return
     this.#returning.set(preferred, nowMs + PREFERRED_RETURN_DELAY_MS)
   }
@@ -42,12 +50,40 @@ export class PreferredLeaders {
     if (nowMs >= this.#checkAllAtMs) {
       this.#checkAllAtMs = nowMs + checkIntervalMs(config)
       this.#returning.clear()
+      for (const broker of state.image.brokers.keys()) this.#preceding.set(broker, nowMs)
       return moveAll(state, [...state.image.brokers.keys()])
     }
-    const due = [...this.#returning].filter(([, dueMs]) => nowMs >= dueMs).map(([broker]) => broker)
-    for (const broker of due) this.#returning.delete(broker)
-    return due.length === 0 ? [] : moveAll(state, due)
+    const due = takeDue(this.#returning, nowMs)
+    return due.length > 0 ? moveAll(state, due) : moveToBetterRacks(state, takeDue(this.#preceding, nowMs))
   }
+}
+
+function takeDue(times: Map<BrokerId, number>, nowMs: number): BrokerId[] {
+  const due = [...times].filter(([, dueMs]) => nowMs >= dueMs).map(([broker]) => broker)
+  for (const broker of due) times.delete(broker)
+  return due
+}
+
+/** While the first site in `gregor.leader.racks` is down, the next site gets its leaderships back after a restart. */
+function moveToBetterRacks(state: ControllerState, brokers: readonly BrokerId[]): MetadataRecord[] {
+  if (brokers.length === 0) return []
+  const rules = topicRules(state.image, state.config)
+  const records: MetadataRecord[] = []
+  for (const broker of brokers) {
+    for (const partition of state.image.partitionsOf(broker)) {
+      if (partition.leader === broker || partition.leader === partition.replicas[0]) continue
+      const topic = rules(partition.topic)
+      const rank = leaderRankOf(state.image, topic)
+      if (rank === undefined || betterLeader(state, partition, rank) !== broker) continue
+      const record = changePartition(
+        partition,
+        {},
+        partitionRules(state, partition, topic, (id) => id === broker)
+      )
+      if (record !== undefined && records.push(record) === REQUEST_RECORDS_MAX) return records
+    }
+  }
+  return records
 }
 
 function moveAll(state: ControllerState, brokers: readonly BrokerId[]): MetadataRecord[] {

@@ -2,7 +2,7 @@ import type { BrokerId } from '@gregor/base'
 import type { MetadataRecord, PartitionImage } from '@gregor/metadata'
 import { changePartition } from './partition-change.ts'
 import { canLead, type ControllerState } from './state.ts'
-import { partitionRules, topicRules } from './topic-rules.ts'
+import { hasEnoughInSync, partitionRules, topicRules } from './topic-rules.ts'
 
 /**
  * Updates all partitions to reflect which brokers are fenced. A new active controller does this once, because its
@@ -15,6 +15,18 @@ export function repairPartitions(state: ControllerState): MetadataRecord[] {
 /** Elects leaders for leaderless partitions. Called after a config change that may allow an unclean election. */
 export function electMissingLeaders(state: ControllerState): MetadataRecord[] {
   return changeAll(state, (partition) => !canLead(state, partition.leader))
+}
+
+/**
+ * Empties the eligible leader replicas of partitions whose ISR is sufficient. Such partitions exist after a minimum was
+ * lowered or a broker changed its rack. Their leaders commit records that the former ISR members do not have.
+ */
+export function dropStaleEligible(state: ControllerState): MetadataRecord[] {
+  const rules = topicRules(state.image, state.config)
+  return changeAll(
+    state,
+    (partition) => partition.elr.length > 0 && hasEnoughInSync(state.image, partition, rules(partition.topic))
+  )
 }
 
 function changeAll(state: ControllerState, concerned: (partition: PartitionImage) => boolean): MetadataRecord[] {

@@ -1,4 +1,4 @@
-import type { MetadataRecord } from '@gregor/metadata'
+import { isFeatureRecord, type MetadataRecord } from '@gregor/metadata'
 import { type Operation, REQUEST_RECORDS_MAX, SLICE_RECORDS_MAX } from './outcome.ts'
 import type { ControllerState, OperationContext } from './state.ts'
 
@@ -29,6 +29,8 @@ export function inSlices<Item, Response>({ items, begin, response }: LongRequest
       const caused = decide(items[decided++]!, recordsLeft)
       recordsLeft -= caused.length
       for (const record of caused) records.push(record)
+      // The next item must see the raised level. Otherwise it could "raise" the feature to a lower level.
+      if (caused.some(isFeatureRecord)) break
     }
     return { records, response: response(), ...(decided < items.length && { rest: next }) }
   }

@@ -1,11 +1,11 @@
-import type { BrokerId } from '@gregor/base'
+import { type BrokerId, isEnoughInSync, type SiteRule, siteRuleOf, staying } from '@gregor/base'
 import {
   brokerConfigSources,
   ConfigResourceType,
-  resolveTopicEntry,
-  topicKeys,
+  resolveTopicConfig,
   type BrokerConfig,
   type BrokerConfigSources,
+  type TopicConfigValues,
   type TopicKeyName
 } from '@gregor/config'
 import { type MetadataImage, type PartitionImage, requiredReplicas } from '@gregor/metadata'
@@ -14,6 +14,8 @@ import { canLead, type ControllerState } from './state.ts'
 
 export interface TopicRules {
   readonly minIsr: number
+  readonly minSites: number
+  readonly leaderRacks: readonly string[]
   readonly unclean: boolean
   readonly flushBeforeAck: boolean
 }
@@ -25,6 +27,8 @@ export function defaultSources(image: MetadataImage, config: BrokerConfig): Brok
 
 const ruleKeys = [
   'min.insync.replicas',
+  'min.insync.racks',
+  'gregor.leader.racks',
   'unclean.leader.election.enable',
   'flush.before.ack'
 ] as const satisfies readonly TopicKeyName[]
@@ -38,20 +42,39 @@ export function topicRules(image: MetadataImage, config: BrokerConfig): (topic: 
   const known = new Map<string, TopicRules>()
   return (topic) => {
     const overrides = image.configOverrides(ConfigResourceType.topic, topic)
-    const set = ruleKeys.map((name) => overrides.get(name)).join()
+    const set = ruleKeys.map((name) => overrides.get(name) ?? '\0').join('\n')
     const found = known.get(set)
     if (found !== undefined) return found
-    const [minIsr, unclean, flushBeforeAck] = ruleKeys.map(
-      (name) => resolveTopicEntry(topicKeys[name], overrides, sources).value
-    )
-    const rules = { minIsr: Number(minIsr), unclean: unclean === 'true', flushBeforeAck: flushBeforeAck === 'true' }
+    const rules = rulesOfConfigs(overrides, sources)
     known.set(set, rules)
     return rules
   }
 }
 
+export function rulesOfConfigs(overrides: ReadonlyMap<string, string>, sources: BrokerConfigSources): TopicRules {
+  const values: Pick<TopicConfigValues, (typeof ruleKeys)[number]> = resolveTopicConfig(overrides, sources)
+  return {
+    minIsr: values['min.insync.replicas'],
+    minSites: values['min.insync.racks'],
+    leaderRacks: values['gregor.leader.racks'],
+    unclean: values['unclean.leader.election.enable'],
+    flushBeforeAck: values['flush.before.ack']
+  }
+}
+
+/** Whether a partition's ISR is sufficient for writes with acks=all. */
+export function hasEnoughInSync(image: MetadataImage, partition: PartitionImage, topic: TopicRules): boolean {
+  return isEnoughInSync(partition.isr, minIsrOf(image, partition, topic), sitesOf(image, partition, topic))
+}
+
+function sitesOf(image: MetadataImage, partition: PartitionImage, { minSites }: TopicRules): SiteRule | undefined {
+  if (minSites === 1) return undefined
+  const moving = image.reassignment(partition.topicId, partition.partition)
+  return siteRuleOf(image, minSites, moving ?? staying(partition.replicas))
+}
+
 /** How many replicas of a partition must be in sync for writes with acks=all. */
-export function minIsrOf(
+function minIsrOf(
   image: Pick<MetadataImage, 'reassignment'>,
   partition: PartitionImage,
   { minIsr }: Pick<TopicRules, 'minIsr'>
@@ -65,7 +88,12 @@ export function partitionRules(
   topic: TopicRules,
   mayLead = (broker: BrokerId): boolean => canLead(state, broker)
 ): PartitionRules {
-  return { canLead: mayLead, minIsr: minIsrOf(state.image, partition, topic), unclean: allowsUnclean(partition, topic) }
+  return {
+    canLead: mayLead,
+    minIsr: minIsrOf(state.image, partition, topic),
+    sites: sitesOf(state.image, partition, topic),
+    unclean: allowsUnclean(partition, topic)
+  }
 }
 
 /**

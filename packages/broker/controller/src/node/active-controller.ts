@@ -10,7 +10,13 @@ import {
   untilNextTick,
   within
 } from '@gregor/base'
-import { encodeMetadataBatch, type BrokerRegistration, type MetadataRecord, type QuorumMember } from '@gregor/metadata'
+import {
+  encodeMetadataBatch,
+  type BrokerRegistration,
+  type MetadataRecord,
+  type QuorumMember,
+  withOnlyChanges
+} from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import type { ControllerCore } from '../core/controller-core.ts'
 import { ENTRY_RECORDS_MAX, type Operation, refusal, type Refusal } from '../core/outcome.ts'
@@ -129,7 +135,7 @@ export class ActiveController {
   ): Promise<'committed' | 'unknown'> | Refusal {
     const { core, raft } = this.#options
     const chunks = chunked(records)
-    const proposed = raft.propose(chunks.map(encodeMetadataBatch))
+    const proposed = raft.propose(withOnlyChanges(core.state.image, chunks).map(encodeMetadataBatch))
     if (!proposed.ok) {
       if (proposed.error === 'notLeader') return notController().refusal
       const tooLarge = 'The change is too large for the metadata log: split the request'

@@ -2,7 +2,7 @@ import type { BrokerId, Clock, Logger } from '@gregor/base'
 import type { BrokerRegistration } from '@gregor/metadata'
 import { type FailureDetector, PeerError, type Peers } from '@gregor/rpc'
 
-/** The timeout for probing a broker that has been reported as unreachable. A slow broker gets more time. */
+/** The timeout for probing a broker that has been reported as unreachable. A slow or distant one gets more time. */
 const RESPONSE_TIMEOUT_MS = 600
 /** How long the result "gone" stays cached for an incarnation. */
 const GONE_CACHE_MS = 500
@@ -20,6 +20,8 @@ export interface BrokerProberPorts {
   readonly detector: FailureDetector
   readonly clock: Clock
   readonly logger: Logger
+  /** Called when a probe starts. The quorum should then contact the node too, so that a probe can end as 'late'. */
+  readonly onProbe?: (broker: BrokerId) => void
 }
 
 /** Checks whether a broker's process is alive after another node has lost contact with that broker. */
@@ -59,9 +61,10 @@ export class BrokerProber {
   async #listen(broker: BrokerRegistration): Promise<ProbeResult> {
     const { clock, detector } = this.#ports
     const askedMs = clock.monotonicMs()
+    this.#ports.onProbe?.(broker.id)
     for (;;) {
       const nowMs = clock.monotonicMs()
-      const leftMs = askedMs + RESPONSE_TIMEOUT_MS * detector.slowness(broker.id, nowMs) - nowMs
+      const leftMs = askedMs + detector.timeoutMs(broker.id, RESPONSE_TIMEOUT_MS, nowMs) - nowMs
       if (leftMs <= 0) break
       const result = await this.#ping(broker, Math.ceil(leftMs))
       if (result !== 'silent') return result

@@ -2,6 +2,7 @@ import {
   BrokerId,
   NO_BROKER,
   randomUuid,
+  siteOfRack,
   type Clock,
   type Logger,
   type Metrics,
@@ -12,7 +13,10 @@ import {
 import type { BrokerConfig } from '@gregor/config'
 import {
   decodeMetadataBatch,
-  encodeMetadataBatch,
+  decodeSnapshot,
+  encodeSnapshot,
+  hasLargeClusterFormats,
+  type InSlices,
   isComparingReplicas,
   MetadataStore,
   recoveryIndex,
@@ -31,6 +35,7 @@ import type {
   LogEndInput,
   PeerAddress,
   MisplacedStateRequest,
+  OffsetLookupsRequest,
   PeerConnection,
   FailureDetector,
   PeerIdentity,
@@ -48,6 +53,7 @@ import { LeaderTracker } from '../client/leader-tracker.ts'
 import { localLink } from '../client/local-link.ts'
 import type { ReportedDir } from '../core/balance/replica-loads.ts'
 import { ControllerCore } from '../core/controller-core.ts'
+import { shareDefault } from '../core/sites/site-configs.ts'
 import { AddressBook } from '../quorum/address-book.ts'
 import type { TakenOver } from '../quorum/kafka-metadata.ts'
 import { MembersTransport } from '../quorum/members-transport.ts'
@@ -59,9 +65,10 @@ import type { BrokerLifecycle, ControllerClient, ControllerNode, DeltaListener }
 import { ActiveController } from './active-controller.ts'
 import { BrokerProber } from './broker-prober.ts'
 import { logDelta } from './change-log.ts'
+import { ControllerPlacement } from './controller-placement.ts'
 import { ControllerService } from './controller-service.ts'
 import { warnOfAwaitedBrokers } from './kafka-brokers.ts'
-import { NodeMetrics } from './node-metrics.ts'
+import { keepRoundTripGauges, NodeMetrics } from './node-metrics.ts'
 import { measuredStorage } from './raft-metrics.ts'
 import { QuorumAdmin } from './quorum-admin.ts'
 import { QuorumChanges } from './quorum-changes.ts'
@@ -128,6 +135,8 @@ export interface ControllerNodeOptions {
   /** Handles requests from other brokers. By default, such requests are rejected. */
   readonly serveBroker?: (request: BrokerRequest) => Promise<CallResponseInput>
   readonly serveMisplacedState?: (request: MisplacedStateRequest) => Promise<CallResponseInput>
+  readonly serveLinks?: (json: string) => Promise<CallResponseInput>
+  readonly serveOffsetLookups?: (request: OffsetLookupsRequest) => CallResponseInput
   readonly storage: RaftStorage
   readonly peers: Peers
   /** Estimates how slow the other nodes are and adapts timeouts accordingly. */
@@ -165,6 +174,8 @@ class Node implements ControllerNode {
   readonly #memberFeatures: Map<BrokerId, string>
   /** The directory ids of the other members. Older versions do not report them. */
   readonly #memberDirectories = new Map<BrokerId, string | undefined>()
+  readonly #memberRacks = new Map<BrokerId, string | undefined>()
+  readonly #placement: ControllerPlacement
   #active: ActiveController | undefined
   #balancer: Balancer | undefined
   #awaitedWarning: Timer | undefined
@@ -182,9 +193,10 @@ class Node implements ControllerNode {
     this.#membership = this.#createMembership()
     const active = (): ActiveController | undefined => this.#active
     const leaderId = (): BrokerId => this.leaderId
-    this.#prober = new BrokerProber(options)
+    this.#prober = new BrokerProber({ ...options, onProbe: (broker) => this.#raft.contactDirectly(broker) })
     const timing = raftTiming(config.values)
     const shared = { ...options, raft: this.#raft, image: this.#image }
+    this.#placement = new ControllerPlacement({ ...shared, reportedRack: (member) => this.#memberRacks.get(member) })
     const quorumChanges = new QuorumChanges(shared)
     const listenerName = config.values['controller.listener.names'][0] ?? 'CONTROLLER'
     const quorumAdmin = new QuorumAdmin({
@@ -196,7 +208,16 @@ class Node implements ControllerNode {
     })
     const prober = this.#prober
     this.#service = new ControllerService({ active, leaderId, prober, quorumChanges, quorumAdmin, logger })
-    this.#sessions = new SessionServer({ active, leaderId, service: this.#service, clock: options.clock, logger })
+    const onRoundTrip = (peer: BrokerId, ms: number): void =>
+      options.detector.measured(peer, ms, options.clock.monotonicMs())
+    this.#sessions = new SessionServer({
+      onRoundTrip,
+      active,
+      leaderId,
+      service: this.#service,
+      clock: options.clock,
+      logger
+    })
     this.#tracker = new LeaderTracker(scheduler, leaderId)
     const linkTo = (controller: BrokerId): ControllerLink | undefined => this.#linkTo(controller)
     this.#session = new BrokerSession({
@@ -211,6 +232,7 @@ class Node implements ControllerNode {
           : undefined,
       leader: this.#tracker,
       linkTo,
+      onRoundTrip,
       heartbeatIntervalMs: config.values['broker.heartbeat.interval.ms'],
       clock: options.clock,
       scheduler,
@@ -228,6 +250,7 @@ class Node implements ControllerNode {
       requestTimeoutMs: config.values['request.timeout.ms']
     })
     this.#metrics = new NodeMetrics(options.metrics, this, options.clock)
+    keepRoundTripGauges(options.metrics, options.detector, options.clock)
     options.server.register({
       session: (stream, peer) => this.#sessions.accept(stream, peer),
       call: (request, peer) => this.#call(request, peer)
@@ -241,7 +264,9 @@ class Node implements ControllerNode {
 
   /** Any node can serve inter-broker requests and quorum state queries. The rest must go to the active controller. */
   async #call(request: CallRequest, peer: PeerIdentity): Promise<CallResponseInput> {
-    const { serveBroker, serveMisplacedState } = this.#options
+    const { serveBroker, serveMisplacedState, serveOffsetLookups, serveLinks } = this.#options
+    if (request.linkRequest !== undefined && serveLinks) return serveLinks(request.linkRequest.json)
+    if (request.offsetLookups !== undefined && serveOffsetLookups) return serveOffsetLookups(request.offsetLookups)
     if (request.misplacedState !== undefined && serveMisplacedState) return serveMisplacedState(request.misplacedState)
     if (request.brokerRequest !== undefined && serveBroker !== undefined) return serveBroker(request.brokerRequest)
     if (request.quorumState === undefined) return this.#service.call(request, peer)
@@ -286,7 +311,7 @@ class Node implements ControllerNode {
     this.#session.stop()
     this.#membership.stop()
     if (this.isActive && this.#raft.confState!.voters.length > 1) {
-      this.#raft.handOver()
+      this.#raft.handOver((voter) => this.#placement.rank(voter))
       await this.#tracker.wait(HAND_OVER_WAIT_MS)
     }
     await this.#raft.stop()
@@ -300,9 +325,9 @@ class Node implements ControllerNode {
       storage: measuredStorage(storage, metrics, clock),
       transport: this.#createTransport(),
       stateMachine: {
-        restore: (index, data) => this.#publish(this.#image.restore(index, decodeMetadataBatch(data))),
-        apply: (index, data) => this.#publish(this.#image.replay(index, decodeMetadataBatch(data))),
-        snapshot: () => encodeMetadataBatch(this.#image.toRecords())
+        load: (index, data) => this.#load(index, data),
+        apply: (index, data) => this.#apply(index, data),
+        snapshot: () => encodeSnapshot(this.#image)
       },
       listener: {
         onActive: () => this.#becomeActive(),
@@ -314,6 +339,12 @@ class Node implements ControllerNode {
         onFailure
       },
       timing: raftTiming(config.values),
+      shouldRelay: (learners) =>
+        learners >= config.values['gregor.quorum.relay.observers.min'] && hasLargeClusterFormats(this.#image),
+      siteOf: (member) => {
+        const rack = this.#placement.rackOf(BrokerId(member))
+        return rack ? siteOfRack(rack) : undefined
+      },
       hasOtherDirectory: (member) => this.#hasOtherDirectory(BrokerId(member)),
       detector,
       snapshotIntervalBytes: config.values['metadata.log.max.record.bytes.between.snapshots'],
@@ -333,7 +364,8 @@ class Node implements ControllerNode {
   #createTransport(): MembersTransport {
     const { server, scheduler, logger } = this.#options
     const onConnected = (connection: PeerConnection): void => this.#membership.introduce(connection)
-    const onGreeted = ({ nodeId, features = '', directoryId }: PeerIdentity): void => {
+    const onGreeted = ({ nodeId, features = '', directoryId, rack }: PeerIdentity): void => {
+      this.#memberRacks.set(BrokerId(nodeId), rack)
       this.#memberFeatures.set(BrokerId(nodeId), features)
       this.#memberDirectories.set(BrokerId(nodeId), directoryId)
     }
@@ -368,6 +400,19 @@ class Node implements ControllerNode {
     })
   }
 
+  *#load(index: number, data: Uint8Array): InSlices<() => void> {
+    const restore = yield* this.#image.prepareRestore(index, decodeSnapshot(data))
+    return () => this.#publish(restore())
+  }
+
+  #apply(index: number, data: Uint8Array): void {
+    const hadLargeFormats = hasLargeClusterFormats(this.#image)
+    const delta = this.#image.replay(index, decodeMetadataBatch(data))
+    // The level was lowered for a downgrade, and the earlier version could not read the entries so far.
+    if (hadLargeFormats && !hasLargeClusterFormats(this.#image)) this.#raft.discardLog(index)
+    this.#publish(delta)
+  }
+
   #publish(delta: MetadataDelta): void {
     if (this.#active !== undefined) {
       logDelta(this.#options.logger, delta, this.#image)
@@ -378,6 +423,7 @@ class Node implements ControllerNode {
       if (broker !== undefined) this.#options.detector.registered(id, broker.epoch)
     }
     this.#balancer?.note(delta, this.#image)
+    if (delta.configs.length > 0) this.#placement.configChanged()
     for (const listener of this.#listeners) listener(delta, this.#image)
     const { nodeId } = this.#options
     // The controller waits for new leaders before it reports a topic as created.
@@ -401,6 +447,9 @@ class Node implements ControllerNode {
     this.#active.start(clusterId ?? randomUuid(random), this.#raft.origin?.firstVoters ?? [], firstUsers)
     this.#service.probeAllBrokers(this.#active, this.#formerLeader)
     this.#startBalancer(this.#active)
+    this.#placement.setActive(true)
+    const shared = shareDefault(core.state)
+    if ('code' in shared) logger.warn({}, `min.insync.racks in server.properties has no effect yet. ${shared.message}`)
     this.#awaitedWarning = warnOfAwaitedBrokers(this.#image, this.#options)
     this.#tracker.changed()
     this.#session.leaderChanged()
@@ -415,6 +464,7 @@ class Node implements ControllerNode {
 
   #becomeInactive(): void {
     this.#awaitedWarning?.cancel()
+    this.#placement.setActive(false)
     this.#balancer?.stop()
     this.#balancer = undefined
     this.#active?.stop()

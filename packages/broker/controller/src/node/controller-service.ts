@@ -1,6 +1,6 @@
 import { BrokerEpoch, BrokerId, LeaderEpoch, NO_BROKER, PartitionEpoch, PartitionIndex, TopicId } from '@gregor/base'
 import type { Logger } from '@gregor/base'
-import type { BrokerRegistration } from '@gregor/metadata'
+import type { BrokerRegistration, LinkChange } from '@gregor/metadata'
 import { ErrorCode, ProtocolError } from '@gregor/protocol'
 import type {
   AlterPartitionRequest,
@@ -13,6 +13,7 @@ import type {
 import { adminOperations } from '../core/admin/admin-operations.ts'
 import { withAllowance } from '../core/admin/with-allowance.ts'
 import { alterPartition } from '../core/alter-partition.ts'
+import { changeLinks } from '../core/links/change-links.ts'
 import { refusal, type Refusal } from '../core/outcome.ts'
 import { allocateProducerIds } from '../core/producer-ids.ts'
 import { changeTier } from '../core/tier/tier-changes.ts'
@@ -53,6 +54,8 @@ export class ControllerService {
     if (request.forward !== undefined) return this.#forward(active, request.forward)
     if (request.tierChange !== undefined)
       return this.#changeTier(active, JSON.parse(request.tierChange.json) as TierChange)
+    if (request.linkChange !== undefined)
+      return this.#changeLinks(active, JSON.parse(request.linkChange.json) as LinkChange)
     if (request.joinQuorum !== undefined) return this.#joinQuorum(active, request.joinQuorum, peer)
     if (request.peerDown !== undefined) {
       const alive = await this.suspect(active, BrokerId(request.peerDown.peerId))
@@ -141,6 +144,13 @@ export class ControllerService {
     if (result.response !== undefined) return this.refused(result.response)
     if (awaited.brokers.size > 0) await active.brokersApplied(awaited.brokers, result.index, SERVED_WAIT_MS)
     return { leaderId: NO_BROKER }
+  }
+
+  async #changeLinks(active: ActiveController, change: LinkChange): Promise<CallResponseInput> {
+    const result = await active.run(changeLinks(change))
+    if (!result.ok) return this.refused(result.refusal)
+    if (result.response !== undefined) return this.refused(result.response)
+    return { leaderId: NO_BROKER, linkChange: { index: result.index } }
   }
 
   async #joinQuorum(

@@ -1,6 +1,7 @@
 import { NO_BROKER, type Clock, type Counter, type Histogram, type Metrics } from '@gregor/base'
-import type { MetadataDelta, MetadataImage } from '@gregor/metadata'
+import type { MetadataDelta, MetadataImage, PartitionImage } from '@gregor/metadata'
 import type { RaftStatus } from 'raft-ts'
+import type { FailureDetector } from '@gregor/rpc'
 import { controllerMetrics } from '../metrics.ts'
 import { keepRaftMetrics } from './raft-metrics.ts'
 import { RecentValues } from './recent.ts'
@@ -43,11 +44,20 @@ export class NodeMetrics {
     for (const id of delta.brokers) if (image.brokers.get(id)?.fenced === true) this.#fencings.inc()
     for (const { before, after } of delta.partitions) {
       if (before === undefined || after.leader === before.leader || after.leader === NO_BROKER) continue
-      if (before.isr.includes(after.leader)) continue
+      if (before.isr.includes(after.leader) || completesMove(before, after)) continue
       ;(before.elr.includes(after.leader) ? this.#eligibleElections : this.#uncleanElections).inc()
     }
   }
 }
+
+/**
+ * A new replica can join the ISR and become the leader in the change that completes a reassignment. While a partition
+ * moves, its target replicas are listed first, so that change drops only replicas from the end of the list.
+ */
+const completesMove = (before: PartitionImage, after: PartitionImage): boolean =>
+  before.leader !== NO_BROKER &&
+  !after.replicas.includes(before.leader) &&
+  after.replicas.every((broker, index) => broker === before.replicas[index])
 
 function measuredOperations(metrics: Metrics, clock: Clock): Histogram {
   const seconds = metrics.histogram(controllerMetrics.operationSeconds)
@@ -94,4 +104,14 @@ function countImage(image: MetadataImage): Counts {
     }
   }
   return counts
+}
+
+export function keepRoundTripGauges(metrics: Metrics, detector: FailureDetector, clock: Clock): void {
+  metrics.onScrape(() => {
+    for (const [peer, ms] of detector.roundTrips(clock.monotonicMs())) {
+      const labels = { peer: String(peer) }
+      if (ms !== undefined) metrics.gauge(controllerMetrics.peerRoundTrip, labels).set(ms / 1000)
+      else metrics.remove(controllerMetrics.peerRoundTrip, labels)
+    }
+  })
 }

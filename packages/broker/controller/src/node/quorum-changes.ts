@@ -110,8 +110,7 @@ export class QuorumChanges {
     const { image, peers, detector, clock } = this.#options
     const member = image.quorumMembers.get(nodeId)
     if (member === undefined || member.directoryId === directoryId) return undefined
-    const slowness = detector.slowness(nodeId, clock.monotonicMs())
-    const deadlineMs = Math.min(Math.ceil(pingMs.usual * slowness), pingMs.most)
+    const deadlineMs = Math.min(Math.ceil(detector.timeoutMs(nodeId, pingMs.usual, clock.monotonicMs())), pingMs.most)
     const connection = peers.connect(member)
     try {
       const { incarnationId } = await connection.ping({ deadlineMs })

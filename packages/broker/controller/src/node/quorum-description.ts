@@ -19,7 +19,7 @@ export interface QuorumSituation {
   readonly tickMs: number
   /** `controller.listener.names`: the name of the members' listener. */
   readonly listenerName: string
-  /** The `admin.port` of this node, which is the active controller. Undefined if it is not set. */
+  /** The `admin.port` of this node, which is the active controller. Undefined if it has no admin server. */
   readonly adminPort: number | undefined
   /** The request version. Versions 2 and later include directory ids and nodes (KIP-853). */
   readonly version: number

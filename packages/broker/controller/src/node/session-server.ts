@@ -15,6 +15,7 @@ export interface SessionServerOptions {
   readonly service: ControllerService
   readonly clock: Clock
   readonly logger: Logger
+  readonly onRoundTrip?: (broker: BrokerId, roundTripMs: number) => void
 }
 
 /** Serves broker sessions. Handles registrations and heartbeats, and probes a broker whose connection breaks. */
@@ -110,6 +111,7 @@ class Session {
   }
 
   async #heartbeat(active: ActiveController, message: Heartbeat): Promise<void> {
+    if (message.roundTripMicros > 0) this.#options.onRoundTrip?.(this.#broker, message.roundTripMicros / 1000)
     const epoch = BrokerEpoch(message.brokerEpoch)
     const request = { ...message, brokerId: this.#broker, brokerEpoch: epoch }
     const result = await active.run((state, context) => heartbeat(state, request, context))

@@ -1,11 +1,13 @@
-import type { Random, Scheduler, Timer } from '@gregor/base'
+import { BrokerId, type Random, type Scheduler, type Timer } from '@gregor/base'
+import type { FailureDetector } from '@gregor/rpc'
 import { noNode, type NodeId } from 'raft-ts'
 
 /**
  * In the first attempt, the voters start their elections one after another, so that they rarely compete. The next voter
  * in order after the lost leader goes first. Each voter waits 8 to 20 ms, plus 40 ms for each voter ahead of it. Later
  * attempts use a random delay of 20 to 180 ms that doubles each time. This allows for slow disks and networks, and
- * keeps members from aborting their own elections.
+ * keeps members from aborting their own elections. If the voters are far apart, each turn and each later attempt also
+ * allows for the round trips of an election.
  */
 const ATTEMPTS_MAX = 5
 const firstMs = { least: 8, turn: 40, spread: 12 }
@@ -18,6 +20,7 @@ export interface FastCampaignsOptions {
   readonly voters: () => readonly NodeId[]
   readonly hasLeader: () => boolean
   readonly campaign: () => void
+  readonly detector: Pick<FailureDetector, 'marginMs'>
   readonly scheduler: Scheduler
   readonly random: Random
 }
@@ -55,14 +58,15 @@ export class FastCampaigns {
   }
 
   #schedule(tried: number): void {
-    const { scheduler, random, hasLeader, campaign } = this.#options
+    const { scheduler, random, hasLeader, campaign, voters, detector } = this.#options
     this.cancel()
     this.#attempts = tried
     if (tried >= ATTEMPTS_MAX) return
+    const marginMs = Math.max(0, ...voters().map((voter) => detector.marginMs(BrokerId(voter))))
     const delayMs =
       tried === 0
-        ? firstMs.least + firstMs.turn * this.#turn() + random.int(firstMs.spread)
-        : (nextMs.least + random.int(nextMs.spread)) * 2 ** tried
+        ? firstMs.least + (firstMs.turn + marginMs) * this.#turn() + random.int(firstMs.spread)
+        : (nextMs.least + random.int(nextMs.spread)) * 2 ** tried + marginMs
     this.#next = scheduler.after(delayMs, () => {
       this.#next = undefined
       if (hasLeader()) return

@@ -2,11 +2,20 @@ import { BrokerId, type Clock } from '@gregor/base'
 import type { FailureDetector } from '@gregor/rpc'
 import { noNode, type NodeId, type RaftMessage, type SoftState } from 'raft-ts'
 
-/** A follower expects to hear regularly from its leader, and a leader from all other members. */
+/** The member that a message speaks for. This differs from the sender if a voter relays the leader's message. */
+export function originOf(message: RaftMessage): NodeId {
+  return message.type === 'append' || message.type === 'heartbeat' ? (message.leader ?? message.from) : message.from
+}
+
+/** A follower expects to hear regularly from its leader or relay, and a leader from all members that it sends to. */
 export class QuorumLiveness {
   readonly #clock: Clock
   readonly #detector: FailureDetector
   readonly #heardMs = new Map<NodeId, number>()
+  /** The requests since each member's last response. `isClear` is false if an earlier request may be unanswered. */
+  readonly #asked = new Map<NodeId, { count: number; atMs: number; isClear: boolean }>()
+  /** The learners that respond to a relay. Their silence toward the leader is not a sign of slowness. */
+  readonly #relayed = new Set<NodeId>()
   #awaited: SoftState = { leaderId: noNode, role: 'follower', term: 0 }
 
   constructor(clock: Clock, detector: FailureDetector) {
@@ -18,11 +27,34 @@ export class QuorumLiveness {
   roleChanged(soft: SoftState): void {
     this.#awaited = soft
     this.#heardMs.clear()
+    this.#relayed.clear()
   }
 
-  heard({ from, type }: RaftMessage): void {
+  sent({ to, type }: RaftMessage): void {
+    if (this.#relayed.delete(to)) this.#heardMs.set(to, this.#clock.monotonicMs())
+    // A member responds to these messages without writing to its disk, so they measure the round trip.
+    if (type !== 'heartbeat' && type !== 'preVote') return
+    const { count = 0, isClear = true } = this.#asked.get(to) ?? {}
+    this.#asked.set(to, { count: count + 1, atMs: this.#clock.monotonicMs(), isClear })
+  }
+
+  #measure(member: NodeId): void {
+    const asked = this.#asked.get(member)
+    if (asked === undefined) return
+    const nowMs = this.#clock.monotonicMs()
+    if (asked.count === 1 && asked.isClear) this.#detector.measured(BrokerId(member), nowMs - asked.atMs, nowMs)
+    asked.isClear = asked.count === 1
+    asked.count = 0
+  }
+
+  heard(message: RaftMessage): void {
+    const { from, type } = message
+    if (type === 'heartbeatResponse' || type === 'preVoteResponse') this.#measure(from)
     const { role, leaderId } = this.#awaited
-    if (role !== 'leader' && from !== leaderId) return
+    if (role !== 'leader' && originOf(message) !== leaderId) return
+    // A follower has one source at a time. The previous source is not expected to send any further messages.
+    if (role !== 'leader' && !this.#heardMs.has(from)) this.#heardMs.clear()
+    if (message.type === 'heartbeatResponse') for (const { id } of message.relayed ?? []) this.#relayed.add(id)
     const nowMs = this.#clock.monotonicMs()
     const gapMs = nowMs - (this.#heardMs.get(from) ?? nowMs)
     this.#heardMs.set(from, nowMs)
@@ -30,10 +62,11 @@ export class QuorumLiveness {
     if (type === 'heartbeatResponse' || type === 'appendResponse') this.#detector.answered(BrokerId(from), nowMs)
   }
 
-  /** The factor by which this member extends its timeouts. */
-  timeoutFactor(): number {
+  /** The factor by which this member extends a timeout of `usualMs`. */
+  timeoutFactor(usualMs: number): number {
     const nowMs = this.#clock.monotonicMs()
-    const slowness = Array.from(this.#heardMs.keys(), (member) => this.#detector.slowness(BrokerId(member), nowMs))
-    return Math.max(1, ...slowness)
+    const factorOf = (member: BrokerId): number =>
+      this.#detector.slowness(member, nowMs) + this.#detector.marginMs(member) / usualMs
+    return Math.max(1, ...Array.from(this.#heardMs.keys(), (member) => factorOf(BrokerId(member))))
   }
 }

@@ -9,13 +9,14 @@ import {
   type Result,
   type Scheduler,
   type Timer,
-  untilNextTick
+  untilNextTick,
+  yieldToEventLoop
 } from '@gregor/base'
+import { finish } from '@gregor/metadata'
 import {
   MemoryLog,
   noNode,
   RaftNode,
-  totalBytes,
   votersOnly,
   type ConfChangeStep,
   type ConfState,
@@ -24,26 +25,19 @@ import {
   type RaftMessage,
   type RaftStatus,
   type Ready,
+  type Snapshot,
   type SoftState
 } from 'raft-ts'
 import type { FailureDetector } from '@gregor/rpc'
 import { predatesRecovery } from '../core/quorum/lost-quorum.ts'
 import { FastCampaigns } from './fast-campaigns.ts'
 import { Proposals, type ProposalOutcome } from './proposals.ts'
-import { QuorumLiveness } from './quorum-liveness.ts'
+import { originOf, QuorumLiveness } from './quorum-liveness.ts'
 import { RaftWriter } from './raft-writer.ts'
 import type { QuorumOrigin, RaftStorage, StoredRaft } from './raft-storage.ts'
 import type { RaftTransport } from './raft-transport.ts'
-
-/** The replicated state machine. Its methods are called synchronously and in order. */
-interface StateMachine {
-  /** Replaces the state with a snapshot taken at `index`. */
-  restore(index: number, data: Uint8Array): void
-  /** An entry without data only advances the applied index. */
-  apply(index: number, data: Uint8Array): void
-  /** Returns the state after the last applied entry. */
-  snapshot(): Uint8Array
-}
+import { SnapshotTaker } from './snapshot-taker.ts'
+import type { StateMachine } from './state-machine.ts'
 
 interface RaftDriverListener {
   /** Called once this node is the leader and has applied all entries that may have been committed in earlier terms. */
@@ -73,8 +67,11 @@ export interface RaftDriverOptions {
   readonly stateMachine: StateMachine
   readonly listener: RaftDriverListener
   readonly timing: RaftTiming
-  /** A new snapshot is taken once the entries since the previous snapshot add up to this many bytes. */
+  /** A new snapshot is taken at the latest when the entries since the previous snapshot add up to this many bytes. */
   readonly snapshotIntervalBytes: number
+  /** Whether the leader should ask the other voters to relay entries to the given number of learners. */
+  readonly shouldRelay: (learners: number) => boolean
+  readonly siteOf: (member: NodeId) => string | undefined
   /** Whether a member's current directory differs from the one that the applied metadata lists for that member. */
   readonly hasOtherDirectory: (member: NodeId) => boolean
   readonly detector: FailureDetector
@@ -84,11 +81,6 @@ export interface RaftDriverOptions {
   readonly logger: Logger
 }
 
-/**
- * How many of the entries that precede a snapshot are retained, at most. A member that lags slightly can use these
- * entries to catch up without the snapshot. Their total size is also capped at the snapshot interval.
- */
-const ENTRIES_KEPT_MAX = 1_000
 /**
  * The number of committed bytes to apply per event-loop iteration (a few hundred records). At least one entry is always
  * applied. The limit keeps a member responsive while it applies a backlog of thousands of topics.
@@ -114,6 +106,7 @@ export class RaftDriver {
   readonly #proposals = new Proposals()
   readonly #liveness: QuorumLiveness
   readonly #campaigns: FastCampaigns
+  readonly #snapshots: SnapshotTaker
   #log!: MemoryLog
   #node!: RaftNode
   #writer!: RaftWriter
@@ -132,11 +125,16 @@ export class RaftDriver {
   #ticksWithoutLeader = 0
   #appliedIndex = 0
   #appliedTerm = 0
-  #bytesSinceSnapshot = 0
 
   constructor(options: RaftDriverOptions) {
     this.#options = options
     this.#liveness = new QuorumLiveness(options.clock, options.detector)
+    this.#snapshots = new SnapshotTaker({
+      ...options,
+      onTaken: (snapshot, keepEntries) => {
+        if (!this.#stopped) this.#writer.compact(snapshot, keepEntries)
+      }
+    })
     this.#campaigns = new FastCampaigns({
       ...options,
       voters: () => this.#node.confState().voters,
@@ -163,7 +161,8 @@ export class RaftDriver {
       ...(snapshot === undefined ? {} : { snapshot }),
       entries
     })
-    if (snapshot !== undefined) stateMachine.restore(snapshot.index, snapshot.data)
+    // No other node is waiting for this process yet, so the snapshot is loaded in one step.
+    if (snapshot !== undefined) finish(stateMachine.load(snapshot.index, snapshot.data))()
     this.#appliedIndex = this.#log.snapshot().index
     this.#appliedTerm = this.#log.snapshot().term
     this.#node = new RaftNode({
@@ -180,6 +179,7 @@ export class RaftDriver {
     this.#writer = new RaftWriter({
       storage,
       log: this.#log,
+      load: (installed) => this.#load(installed),
       onWritten: (readies) => this.#written(readies),
       onFailure: (error) => this.#fail(error)
     })
@@ -306,11 +306,31 @@ export class RaftDriver {
     return this.#proposals.wait(lastIndex, term)
   }
 
-  /** Transfers leadership to the most up-to-date member. Returns immediately, before there is a new leader. */
-  handOver(): void {
+  /** Makes the leader contact a member that it normally hears from only through a relay. */
+  contactDirectly(member: NodeId): void {
+    if (this.#stopped || this.#soft.role !== 'leader') return
+    this.#node.contactDirectly(member)
+    this.#pump()
+  }
+
+  /** Replaces the entries up to `index` with a snapshot. Call this while the entry at `index` is being applied. */
+  discardLog(index: number): void {
+    this.#snapshots.discardUpTo(index)
+  }
+
+  /**
+   * Transfers leadership to the most up-to-date voter. `rank` decides between voters that are equally up to date, and
+   * excludes those for which it returns Infinity. Returns immediately, before there is a new leader.
+   */
+  handOver(rank: (voter: NodeId) => number = () => 0): void {
     const { members, role, id } = this.#node.status()
-    const others = role === 'leader' ? members.filter((member) => member.id !== id && !member.learner) : []
-    const best = others.toSorted((left, right) => right.matchIndex - left.matchIndex)[0]
+    const others =
+      role === 'leader'
+        ? members.filter((member) => member.id !== id && !member.learner && rank(member.id) < Infinity)
+        : []
+    const best = others.toSorted(
+      (left, right) => right.matchIndex - left.matchIndex || rank(left.id) - rank(right.id)
+    )[0]
     if (best === undefined) return
     this.#node.transferLeadership(best.id)
     this.#pump()
@@ -326,6 +346,7 @@ export class RaftDriver {
     this.#stopped = true
     this.#ticker?.cancel()
     this.#campaigns.cancel()
+    this.#snapshots.reset()
     this.#options.transport.stop()
     this.#deactivate()
   }
@@ -338,7 +359,8 @@ export class RaftDriver {
       this.#scheduleTick()
       detector.delayed(Math.max(0, clock.monotonicMs() - dueMs))
       this.#ticksWithoutLeader++
-      this.#node.setPatience(this.#liveness.timeoutFactor())
+      this.#node.setPatience(this.#liveness.timeoutFactor(timing.electionTicks * timing.tickMs))
+      this.#node.setRelaying(this.#options.shouldRelay(this.#node.confState().learners.length), this.#options.siteOf)
       this.#node.tick()
       this.#pump()
     })
@@ -348,7 +370,7 @@ export class RaftDriver {
     if (this.#stopped) return
     for (const message of messages) {
       if (this.#isOutdatedVote(message)) continue
-      if (message.from === this.#soft.leaderId) this.#ticksWithoutLeader = 0
+      if (originOf(message) === this.#soft.leaderId) this.#ticksWithoutLeader = 0
       this.#liveness.heard(message)
       this.#node.step(message)
       this.#updateVoting()
@@ -383,8 +405,8 @@ export class RaftDriver {
     const { timing, id } = this.#options
     const { leaderId } = this.#soft
     if (this.#stopped || leaderId === noNode || leaderId === id) return
-    if (this.#ticksWithoutLeader < HEARTBEATS_MISSED_MIN * timing.heartbeatTicks * this.#liveness.timeoutFactor())
-      return
+    const ticks = HEARTBEATS_MISSED_MIN * timing.heartbeatTicks
+    if (this.#ticksWithoutLeader < ticks * this.#liveness.timeoutFactor(ticks * timing.tickMs)) return
     this.#replaceLeader()
     this.#pump()
   }
@@ -459,14 +481,15 @@ export class RaftDriver {
       stateMachine.apply(index, kind === 'normal' ? data : new Uint8Array(0))
       this.#appliedIndex = index
       this.#appliedTerm = term
-      this.#bytesSinceSnapshot += data.length
+      this.#snapshots.applied(data.length)
       this.#proposals.applied(index, term)
     }
     if (entries.length === 0) return
     this.#node.applied(this.#appliedIndex)
     this.#updateVoting()
     this.#options.listener.onApplied()
-    this.#maybeSnapshot()
+    const position = { index: this.#appliedIndex, term: this.#appliedTerm, confState: this.#node.confState() }
+    this.#snapshots.takeIfDue(this.#log, position)
   }
 
   /**
@@ -482,31 +505,8 @@ export class RaftDriver {
     this.#options.listener.onActive()
   }
 
-  #maybeSnapshot(): void {
-    const { snapshotIntervalBytes, stateMachine, logger } = this.#options
-    if (this.#bytesSinceSnapshot < snapshotIntervalBytes) return
-    this.#bytesSinceSnapshot = 0
-    const data = stateMachine.snapshot()
-    const position = { index: this.#appliedIndex, term: this.#appliedTerm }
-    logger.info({ index: position.index, bytes: data.length }, 'taking a snapshot of the metadata')
-    this.#writer.compact({ ...position, confState: this.#node.confState(), data }, this.#entriesToKeep())
-  }
-
-  #entriesToKeep(): number {
-    const { snapshotIntervalBytes } = this.#options
-    const first = this.#log.firstIndex()
-    let kept = 0
-    for (let bytes = 0; kept < ENTRIES_KEPT_MAX && this.#appliedIndex - kept >= first; kept++) {
-      const index = this.#appliedIndex - kept
-      bytes += totalBytes(this.#log.entries(index, index + 1, Number.MAX_SAFE_INTEGER))
-      if (bytes > snapshotIntervalBytes) break
-    }
-    return kept
-  }
-
   #written(readies: readonly Ready[]): void {
     for (const ready of readies) {
-      if (ready.snapshot !== undefined) this.#install(ready.snapshot)
       this.#send(ready.messagesAfterPersist)
       this.#node.persisted({ ready: ready.number })
       if (ready.snapshot !== undefined) this.#options.listener.onApplied()
@@ -514,13 +514,23 @@ export class RaftDriver {
     this.#pump()
   }
 
-  #install({ index, term, data }: { readonly index: number; readonly term: number; readonly data: Uint8Array }): void {
+  /**
+   * Loads the leader's snapshot in slices, so that this node keeps responding. The Raft core hands out no entries until
+   * the snapshot is installed. Returns the function that installs the snapshot.
+   */
+  async #load({ index, term, data }: Snapshot): Promise<() => void> {
     invariant(index >= this.#appliedIndex, 'the snapshot is older than the applied state', { index })
-    this.#options.stateMachine.restore(index, data)
-    this.#appliedIndex = index
-    this.#appliedTerm = term
-    this.#bytesSinceSnapshot = 0
-    this.#updateVoting()
+    this.#snapshots.reset()
+    const work = this.#options.stateMachine.load(index, data)
+    let step = work.next()
+    for (; step.done !== true; step = work.next()) await yieldToEventLoop(this.#options)
+    const replaceState = step.value
+    return () => {
+      replaceState()
+      this.#appliedIndex = index
+      this.#appliedTerm = term
+      this.#updateVoting()
+    }
   }
 
   #send(messages: readonly RaftMessage[]): void {
@@ -529,6 +539,7 @@ export class RaftDriver {
   }
 
   #sendTo(to: NodeId, batch: readonly RaftMessage[]): void {
+    for (const message of batch) this.#liveness.sent(message)
     if (this.#options.transport.send(to, batch)) return
     this.#node.reportUnreachable(to)
     if (batch.some((message) => message.type === 'snapshot')) this.#node.reportSnapshot(to, false)

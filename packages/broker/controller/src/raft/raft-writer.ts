@@ -5,6 +5,8 @@ import type { QuorumOrigin, RaftStorage, RaftWrite } from './raft-storage.ts'
 export interface RaftWriterOptions {
   readonly storage: RaftStorage
   readonly log: MemoryLog
+  /** Prepares the state machine for a snapshot from the leader. Returns the function that installs the snapshot. */
+  readonly load: (snapshot: Snapshot) => Promise<() => void>
   /** Called once these Readies and all earlier ones are durable and have been added to the in-memory log. */
   readonly onWritten: (readies: readonly Ready[]) => void
   readonly onFailure: (error: Error) => void
@@ -71,14 +73,17 @@ export class RaftWriter {
   }
 
   async #run(): Promise<void> {
-    const { storage, log, onWritten } = this.#options
+    const { storage, log, load, onWritten } = this.#options
     // Continue asynchronously, because the caller is still processing the Ready.
     await Promise.resolve()
     while (this.#hasWork()) {
       const readies = takeUpToSnapshot(this.#waiting)
       if (readies.length > 0) {
         await storage.write(merge(readies))
+        const { snapshot } = readies[0]!
+        const install = snapshot && (await load(snapshot))
         for (const ready of readies) log.persist(ready)
+        install?.()
         onWritten(readies)
       }
       await this.#compact()

@@ -164,6 +164,59 @@ describe('a new broker', () => {
   })
 })
 
+describe('balancing continues among the other brokers', () => {
+  /** Adds the empty brokers 4 and 5. Broker 6 has the only replicas of another topic. */
+  async function startWithSixBrokers(): Promise<void> {
+    await start()
+    for (const id of [4, 5, 6]) await cluster.add(id, [1, 2, 3])
+    await cluster.untilReady()
+    const assignments = [{ partitionIndex: 0, brokerIds: [6] }]
+    const topics = [{ name: 'alone', numPartitions: -1, replicationFactor: -1, assignments, configs: [] }]
+    await cluster.finish(active().client.forward(CreateTopicsApi, 7, { topics, timeoutMs: 5_000 }, options))
+  }
+
+  test('while a broker is down, even though one of its partitions is offline', async () => {
+    await startWithSixBrokers()
+    await cluster.kill(6)
+    await cluster.time.pass(75_000)
+    expect(await report()).toMatchObject({ state: 'moving', reason: undefined })
+    await untilStill()
+    expect([1, 2, 3, 4, 5].map(replicasOn).every((count) => count >= 9 && count <= 11)).toBe(true)
+    expect(replicasOn(6)).toBe(0)
+  })
+
+  test('while a broker keeps restarting, and includes that broker once it stays up', async () => {
+    await startWithSixBrokers()
+    for (let restarts = 0; restarts < 2; restarts++) {
+      await cluster.time.pass(35_000)
+      await cluster.kill(6)
+      await cluster.start(6)
+      await cluster.untilReady()
+    }
+    await untilStill()
+    expect([4, 5, 6].map((id) => replicasOn(id) >= 9)).toEqual([true, true, false])
+    expect(await report()).toMatchObject({ state: 'waiting', reason: expect.stringMatching(/^broker 6 or/) })
+    expect(replicasOn(6)).toBe(0)
+    await cluster.time.pass(45_000)
+    await untilStill()
+    expect(replicasOn(6)).toBeGreaterThan(5)
+  })
+
+  test('but does not move a partition that has a replica on a broker that is down', async () => {
+    await start()
+    await cluster.add(4)
+    await cluster.untilReady()
+    const down = BrokerId([1, 2, 3].find((id) => id !== cluster.activeId)!)
+    const placement = () => partitions().flatMap(({ replicas }) => (replicas.includes(down) ? [replicas] : []))
+    const before = placement()
+    await cluster.kill(down)
+    await cluster.time.pass(75_000)
+    await untilStill()
+    expect(replicasOn(4)).toBeGreaterThan(0)
+    expect(placement()).toEqual(before)
+  })
+})
+
 describe('gregor.drain: a draining broker', () => {
   test('immediately starts to give up its leaderships and replicas, even if balancing is disabled', async () => {
     await start({ 'gregor.balance.enable': 'false' })

@@ -44,6 +44,15 @@ describe('an ISR change requested by the leader', () => {
     expect(controller.state('t')).toBe('leader 2 epoch 1 isr 2')
   })
 
+  test('the response lists the replicas that have become eligible', () => {
+    const controller = new CoreHarness()
+    controller.up(1, 2)
+    controller.createTopic('t', [[1, 2]], { 'min.insync.replicas': '2' })
+    const self = { brokerId: BrokerId(1), brokerEpoch: controller.epoch(1) }
+    const changes = [{ ...controller.partition('t'), isr: [self] }]
+    expect(controller.ask(alterPartition({ ...self, changes }))).toMatchObject({ outcomes: [{ isr: [1], elr: [2] }] })
+  })
+
   test('succeeds and changes nothing if the ISR already matches', () => {
     const controller = cluster()
     const { index } = controller

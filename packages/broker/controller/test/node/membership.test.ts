@@ -223,7 +223,7 @@ describe('a voter with a wiped disk (B6)', () => {
     const wiped = aFollower()
     await cluster.kill(wiped)
     const active = cluster.activeId
-    for (let block = 0; block < 1_200; block++) await cluster.node(active).client.allocateProducerIds()
+    await cluster.fillLog(active, 1_200)
     cluster.wipe(wiped)
     await cluster.start(wiped)
     await cluster.untilReady()
@@ -248,13 +248,12 @@ describe('when voters are added and removed at run time', () => {
 
   test('an observer starts from a snapshot and then takes its own snapshots to keep its log bounded', async () => {
     await started([1, 2, 3], { 'metadata.log.max.record.bytes.between.snapshots': '2000' })
-    const { client } = cluster.node(cluster.activeId)
-    for (let block = 0; block < 1_200; block++) await client.allocateProducerIds()
+    await cluster.fillLog(cluster.activeId, 1_200)
     await cluster.add(4)
     await cluster.untilReady()
     const first = cluster.disks.get(4)!.snapshotIndex
     expect(first).toBeGreaterThan(100)
-    for (let block = 0; block < 1_200; block++) await client.allocateProducerIds()
+    await cluster.fillLog(cluster.activeId, 1_200)
     await cluster.time.until(() => cluster.node(4).image.nextProducerId === 2_400_000)
     expect(cluster.disks.get(4)!.snapshotIndex).toBeGreaterThan(first + 1_000)
     // The log keeps 1,000 entries for members that lag slightly, plus the entries written since the last snapshot.

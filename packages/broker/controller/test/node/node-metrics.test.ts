@@ -66,6 +66,16 @@ describe('elections are counted separately for each set of replicas that a leade
   test.each([
     ['in sync', change(partition(1, [1, 2]), partition(2, [2])), {}],
     ['none', change(partition(1, [1]), partition(NO_BROKER, [], [1])), {}],
+    [
+      'the target of a completed move',
+      change(partition(3, [3]), { ...partition(1, [1]), replicas: [BrokerId(1)] }),
+      {}
+    ],
+    [
+      'the source of a cancelled move',
+      change(partition(1, [1]), { ...partition(3, [3]), replicas: [BrokerId(3)] }),
+      { [unclean]: 1 }
+    ],
     ['eligible', change(partition(NO_BROKER, [], [3]), partition(3, [3])), { [eligible]: 1 }],
     ['neither', change(partition(NO_BROKER, [], [3]), partition(2, [2])), { [unclean]: 1 }]
   ])('updates the election counters for the new leader (%s)', (_what, delta, counts) => {

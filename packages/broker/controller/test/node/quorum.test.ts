@@ -263,7 +263,7 @@ describe('when nodes stop and start', () => {
     await cluster.kill(away)
     await cluster.time.until(() => cluster.active?.image.brokers.get(BrokerId(away))?.fenced === true)
     const active = cluster.activeId
-    for (let block = 0; block < 1_200; block++) await cluster.node(active).client.allocateProducerIds()
+    await cluster.fillLog(active, 1_200)
     await cluster.createTopic(active, 'topic')
     expect(cluster.disks.get(active)!.snapshotIndex).toBeGreaterThan(100)
     await cluster.start(away)

@@ -47,7 +47,11 @@ function start(): { readonly disk: SlowDisk; readonly writer: RaftWriter; readon
   const failures: Error[] = []
   const log = new MemoryLog({ confState: votersOnly([1, 2, 3]) })
   const onFailure = (error: Error): void => void failures.push(error)
-  return { disk, failures, writer: new RaftWriter({ storage: disk.storage, log, onWritten: () => {}, onFailure }) }
+  return {
+    disk,
+    failures,
+    writer: new RaftWriter({ storage: disk.storage, log, load: async () => () => {}, onWritten: () => {}, onFailure })
+  }
 }
 
 describe('the writer of the metadata log', () => {

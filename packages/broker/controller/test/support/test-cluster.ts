@@ -112,6 +112,14 @@ export class TestCluster {
     return this.node(via).client.forward(CreateTopicsApi, 7, request, options)
   }
 
+  /** Writes one entry for each block of producer ids. Time passes meanwhile, so that the nodes can take snapshots. */
+  async fillLog(via: number, blocks: number): Promise<void> {
+    for (let block = 1; block <= blocks; block++) {
+      await this.node(via).client.allocateProducerIds()
+      if (block % 50 === 0) await this.time.pass(1)
+    }
+  }
+
   /** Advances the time until the promise settles. */
   async finish<Value>(promise: Promise<Value>): Promise<Value> {
     let settled = false

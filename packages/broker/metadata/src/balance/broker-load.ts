@@ -1,6 +1,6 @@
 import type { BrokerId } from '@gregor/base'
 import type { BalanceBroker, BalancePartition, Resource } from './cluster.ts'
-import type { Site } from './site.ts'
+import type { Location } from './location.ts'
 
 /** A replica is never moved to a broker if the move would raise the broker's disk usage above this fraction. */
 export const DISK_USE_MAX = 0.8
@@ -14,7 +14,8 @@ export const resources = ['replicas', 'bytes', 'rate'] as const satisfies readon
 /** The load of one broker. All amounts are integers, so that sums do not depend on the order of addition. */
 export class BrokerLoad {
   readonly id: BrokerId
-  readonly site: Site
+  readonly location: Location
+  readonly isSiteDown: boolean
   readonly state: BalanceBroker['state']
   readonly diskBytes: number
   readonly partitions: BalancePartition[] = []
@@ -23,9 +24,10 @@ export class BrokerLoad {
   share: Readonly<Amounts> = { replicas: 0, bytes: 0, rate: 0 }
   #usedBytes: number
 
-  constructor({ id, state, diskBytes, usedBytes }: BalanceBroker, site: Site) {
+  constructor({ id, state, isSiteDown = false, diskBytes, usedBytes }: BalanceBroker, location: Location) {
     this.id = id
-    this.site = site
+    this.location = location
+    this.isSiteDown = isSiteDown
     this.state = state
     this.diskBytes = diskBytes ?? Infinity
     this.#usedBytes = usedBytes ?? 0

@@ -1,8 +1,8 @@
-import type { BrokerId } from '@gregor/base'
+import { type BrokerId, namesSite } from '@gregor/base'
 import { type Amounts, BrokerLoad, resources, type Size } from './broker-load.ts'
 import type { BalanceBroker, BalanceCluster, BalancePartition } from './cluster.ts'
 import { forEachInSlices, type InSlices } from './in-slices.ts'
-import { closeness, type Site, Sites } from './site.ts'
+import { closeness, type Location, Locations } from './location.ts'
 
 export function* clusterLoad(cluster: BalanceCluster): InSlices<ClusterLoad> {
   const load = new ClusterLoad(cluster.brokers)
@@ -14,18 +14,23 @@ export function* clusterLoad(cluster: BalanceCluster): InSlices<ClusterLoad> {
 export class ClusterLoad {
   /** The brokers that accept replicas, ordered by id. */
   readonly live: readonly BrokerLoad[]
-  /** The partitions that have two replicas in the same rack or on the same host. */
+  /** The partitions that have two replicas in the same site, in the same rack or on the same host. */
   readonly crowded: BalancePartition[] = []
+  /** The partitions that have no replica in the first of their `gregor.leader.racks`. */
+  readonly farFromLeaderRack: BalancePartition[] = []
+  /** Whether any rack has the form `site/zone`. If not, messages speak only of racks. */
+  readonly hasSites: boolean
   /** The average load of a live broker. */
   mean: Readonly<Amounts> = { replicas: 0, bytes: 0, rate: 0 }
   readonly #brokers = new Map<BrokerId, BrokerLoad>()
-  readonly #sites = new Sites()
+  readonly #locations = new Locations()
 
   constructor(brokers: Iterable<BalanceBroker>) {
     const all = [...brokers]
     // If all brokers share one host, replicas cannot be spread across hosts.
     const isOneHost = new Set(all.map(({ host }) => host)).size === 1
     for (const broker of all) this.#add(isOneHost ? { ...broker, host: undefined } : broker)
+    this.hasSites = all.some(({ rack }) => rack !== undefined && namesSite(rack))
     this.live = this.brokers.filter(({ state }) => state === 'live')
   }
 
@@ -46,13 +51,15 @@ export class ClusterLoad {
       broker.count(partition)
       broker.partitions.push(partition)
     }
-    if (replicas.some((id) => this.closeness(partition, id, this.broker(id).site) > 0)) this.crowded.push(partition)
+    if (replicas.some((id) => this.closeness(partition, id, this.broker(id).location) > 0)) this.crowded.push(partition)
+    const { leaderRank } = partition
+    if (leaderRank !== undefined && replicas.every((id) => leaderRank(id) > 0)) this.farFromLeaderRack.push(partition)
   }
 
   /** Returns how close a location is to a partition's replicas. The replica on broker `besides` is ignored. */
-  closeness(partition: BalancePartition, besides: BrokerId, site: Site): number {
+  closeness(partition: BalancePartition, besides: BrokerId, location: Location): number {
     let sum = 0
-    for (const id of partition.replicas) if (id !== besides) sum += closeness(this.broker(id).site, site)
+    for (const id of partition.replicas) if (id !== besides) sum += closeness(this.broker(id).location, location)
     return sum
   }
 
@@ -86,7 +93,7 @@ export class ClusterLoad {
   }
 
   #add(broker: BalanceBroker): BrokerLoad {
-    const load = new BrokerLoad(broker, this.#sites.at(broker.rack, broker.host))
+    const load = new BrokerLoad(broker, this.#locations.at(broker.rack, broker.host))
     this.#brokers.set(broker.id, load)
     return load
   }

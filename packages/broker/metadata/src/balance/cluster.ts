@@ -10,6 +10,8 @@ export interface BalanceBroker {
    * neither gain nor lose replicas.
    */
   readonly state: 'live' | 'closed' | 'leaving' | 'away'
+  /** True if the rack names a site in which all brokers are down. Such a broker leaves only if it is drained. */
+  readonly isSiteDown?: boolean
   /** Total size of the broker's volumes, or undefined if unknown. */
   readonly diskBytes: number | undefined
   /** Total usage of the broker's volumes once the moves in progress have finished. Undefined if unknown. */
@@ -29,10 +31,15 @@ export interface BalancePartition {
   /** Average bytes written per second. */
   readonly rate: number
   /**
-   * The reason why the partition must not be moved: either it is already being moved, or it was recently assigned by an
-   * operator. A manually assigned replica is moved anyway if its broker is leaving the cluster.
+   * The reason why the partition must not be moved: it is already being moved, an operator assigned it recently, or one
+   * of its brokers is down or has just started. Unless the partition is being moved, its replicas are moved anyway if
+   * their broker is leaving the cluster.
    */
-  readonly pinned: 'moving' | 'by hand' | undefined
+  readonly pinned: 'moving' | 'by hand' | 'unsettled' | undefined
+  /** The topic's `min.insync.racks`. No move leaves the replicas in fewer sites than this. */
+  readonly minSites?: number
+  /** Ranks the brokers by the topic's `gregor.leader.racks`, if the topic has such a preference. Lower is better. */
+  readonly leaderRank?: ((broker: BrokerId) => number) | undefined
 }
 
 /** The input of the planner. Plans do not depend on the order of brokers and partitions. */
@@ -46,6 +53,10 @@ export type Resource = 'replicas' | 'bytes' | 'rate'
 
 export type MoveReason =
   | { readonly kind: 'leaving' }
+  /** Two replicas are in the same site, although another site has capacity. */
+  | { readonly kind: 'sites' }
+  /** No replica is in the best rack of `gregor.leader.racks` that has capacity. */
+  | { readonly kind: 'leader racks' }
   /** Two replicas are in the same rack, although another rack has capacity. */
   | { readonly kind: 'racks' }
   /** Two replicas are on the same host, although another host has capacity. */
@@ -88,6 +99,8 @@ export interface Unplaceable {
 export type UnplaceableReason =
   /** All other live brokers already have a replica. */
   | { readonly kind: 'brokers'; readonly liveBrokers: number }
+  /** All remaining brokers are in sites that already have a replica. `site` is the replica's current site. */
+  | { readonly kind: 'sites'; readonly site: string | undefined }
   /** All remaining brokers are in racks that already have a replica. `rack` is the replica's current rack. */
   | { readonly kind: 'racks'; readonly rack: string | undefined }
   /** All remaining brokers are on hosts that already have a replica. `host` is the replica's current host. */

@@ -20,6 +20,10 @@ function why(reason: MoveReason, from: number, to: number): string {
   switch (reason.kind) {
     case 'leaving':
       return `broker ${from} is leaving`
+    case 'sites':
+      return 'its replicas can be spread over more sites'
+    case 'leader racks':
+      return `broker ${to} is a better leader according to gregor.leader.racks`
     case 'racks':
       return 'its replicas can be spread over more racks'
     case 'hosts':
@@ -38,6 +42,8 @@ export function explainUnplaceable({ partition, reason }: Unplaceable): string {
   switch (reason.kind) {
     case 'brokers':
       return `${name} has ${partition.replicas.length} replicas, but only ${reason.liveBrokers} other brokers accept replicas`
+    case 'sites':
+      return `${name} would be in fewer sites${reason.site === undefined ? '' : `: no other broker in site ${reason.site} can take it`}`
     case 'racks':
       return `${name} would be in fewer racks${reason.rack === undefined ? '' : `: no other broker in rack ${reason.rack} can take it`}`
     case 'hosts':
@@ -47,14 +53,16 @@ export function explainUnplaceable({ partition, reason }: Unplaceable): string {
   }
 }
 
-export function explainUnevenSite({ rack, host, brokers, load, bound }: UnevenSite): string {
+export function explainUnevenSite({ site, rack, host, brokers, load, bound }: UnevenSite): string {
   const members = brokers.length === 1 ? '1 broker' : `${brokers.length} brokers`
   const [who, where] =
-    rack !== undefined
-      ? [`Rack ${rack} (${members})`, 'in as many racks']
-      : host !== undefined
-        ? [`Host ${host} (${members})`, 'on as many hosts']
-        : [`Broker ${brokers.join()}`, 'in as many racks']
+    site !== undefined
+      ? [`Site ${site} (${members})`, 'in as many sites']
+      : rack !== undefined
+        ? [`Rack ${rack} (${members})`, 'in as many racks']
+        : host !== undefined
+          ? [`Host ${host} (${members})`, 'on as many hosts']
+          : [`Broker ${brokers.join()}`, 'in as many racks']
   return `${who} always has at ${bound} ${percent(load)} of its fair share, because the replicas of a partition are ${where} as possible`
 }
 

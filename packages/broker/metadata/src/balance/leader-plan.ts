@@ -37,11 +37,16 @@ export class LeaderPlan {
     this.load.share()
   }
 
-  /** Returns the live brokers that could become leader. A plan reorders a partition's replicas at most once. */
+  /**
+   * Returns the live brokers that could become leader. With `gregor.leader.racks`, only the replicas with the best rank
+   * qualify. A plan reorders a partition's replicas at most once.
+   */
   candidates(partition: BalancePartition): BrokerLoad[] {
     if (this.#changed.has(partition) || partition.pinned === 'moving') return []
     const [, ...others] = partition.replicas
-    return others.map((id) => this.load.broker(id)).filter(({ state }) => state === 'live')
+    const live = others.map((id) => this.load.broker(id)).filter(({ state }) => state === 'live')
+    const { replicas, leaderRank } = partition
+    return leaderRank ? live.filter(({ id }) => replicas.every((other) => leaderRank(id) <= leaderRank(other))) : live
   }
 
   add(partition: BalancePartition, from: BrokerLoad, to: BrokerLoad): void {

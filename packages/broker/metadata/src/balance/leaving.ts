@@ -24,7 +24,8 @@ export function* emptyLeaving(load: ClusterLoad, plan: Plan): InSlices<void> {
     yield
     if (plan.hasMoved(partition)) continue
     const to = targetFor(load, partition, from)
-    if (to !== undefined && !waitsForSite(load, partition, from, to)) plan.add(partition, from, to, { kind: 'leaving' })
+    if (to !== undefined && !waitsForLocation(load, partition, from, to))
+      plan.add(partition, from, to, { kind: 'leaving' })
   }
 }
 
@@ -34,12 +35,15 @@ function inOrder(left: Replica, right: Replica): number {
 
 /**
  * Returns true if a broker in a better location is temporarily down. In that case, the move is delayed so that the
- * replica does not have to be moved twice.
+ * replica does not have to be moved twice. A drain in a site that is down gives that site up, so it does not wait.
  */
-function waitsForSite(load: ClusterLoad, partition: BalancePartition, from: BrokerLoad, to: BrokerLoad): boolean {
-  const closeness = load.closeness(partition, from.id, to.site)
+function waitsForLocation(load: ClusterLoad, partition: BalancePartition, from: BrokerLoad, to: BrokerLoad): boolean {
+  const closeness = load.closeness(partition, from.id, to.location)
   return load.brokers.some(
-    ({ id, state, site }) =>
-      state === 'away' && !partition.replicas.includes(id) && load.closeness(partition, from.id, site) < closeness
+    ({ id, state, location, isSiteDown }) =>
+      state === 'away' &&
+      !(isSiteDown && from.isSiteDown) &&
+      !partition.replicas.includes(id) &&
+      load.closeness(partition, from.id, location) < closeness
   )
 }

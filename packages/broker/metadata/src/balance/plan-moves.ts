@@ -5,6 +5,7 @@ import { evenOut } from './even-out.ts'
 import type { InSlices } from './in-slices.ts'
 import { emptyLeaving } from './leaving.ts'
 import { Plan } from './plan.ts'
+import { reachLeaderRacks } from './reach-leader-racks.ts'
 import { spreadOut } from './spread-out.ts'
 
 /**
@@ -14,6 +15,6 @@ import { spreadOut } from './spread-out.ts'
 export function* planMoves(cluster: BalanceCluster, { movesMax }: { readonly movesMax: number }): InSlices<Move[]> {
   const load = yield* clusterLoad(cluster)
   const plan = new Plan(load, movesMax)
-  for (const step of [emptyLeaving, spreadOut, relieveDisks, evenOut]) yield* step(load, plan)
+  for (const step of [emptyLeaving, spreadOut, relieveDisks, reachLeaderRacks, evenOut]) yield* step(load, plan)
   return plan.moves
 }

@@ -3,9 +3,9 @@ import { type BrokerLoad, rateOf } from './broker-load.ts'
 import type { BalancePartition } from './cluster.ts'
 import type { ClusterLoad } from './cluster-load.ts'
 import { type InSlices, sortInSlices } from './in-slices.ts'
-import { byName, keepsApart } from './targets.ts'
+import { byName, keepsApart, keepsLeaderRack, keepsMinSites } from './targets.ts'
 import type { Plan } from './plan.ts'
-import type { Site } from './site.ts'
+import type { Location } from './location.ts'
 
 /** Longer groups are split, so that each search takes less than a millisecond. */
 const GROUP_LENGTH_MAX = 512
@@ -21,7 +21,7 @@ export class SimilarPartitions {
   /** The search position for each target broker. If a partition did not fit, it is not tried again in the same plan. */
   readonly #found = new Map<BrokerLoad, number>()
   /** For each rack or host, the first partition that can move there. */
-  readonly #foundForSite = new Map<Site, number>()
+  readonly #foundForLocation = new Map<Location, number>()
 
   constructor(from: BrokerLoad, partitions: readonly BalancePartition[]) {
     this.#from = from
@@ -39,7 +39,7 @@ export class SimilarPartitions {
       const partition = this.#partitions[found]
       if (partition === undefined || !plan.hasMoved(partition)) return partition
     }
-    const next = this.#search(found ?? this.#firstForSite(to, load), (partition) => {
+    const next = this.#search(found ?? this.#firstForLocation(to, load), (partition) => {
       return !plan.hasMoved(partition) && !partition.replicas.includes(to.id) && this.#keepsApart(partition, to, load)
     })
     this.#found.set(to, next)
@@ -50,12 +50,17 @@ export class SimilarPartitions {
    * Brokers that share a rack and a host have the same rack and host constraints. If those constraints forbid every
    * move, a single search is therefore enough for all of those brokers.
    */
-  #firstForSite(to: BrokerLoad, load: ClusterLoad): number {
-    return entryOf(this.#foundForSite, to.site, () => this.#search(0, (one) => this.#keepsApart(one, to, load)))
+  #firstForLocation(to: BrokerLoad, load: ClusterLoad): number {
+    return entryOf(this.#foundForLocation, to.location, () => this.#search(0, (one) => this.#keepsApart(one, to, load)))
   }
 
   #keepsApart(partition: BalancePartition, to: BrokerLoad, load: ClusterLoad): boolean {
-    return keepsApart(load, partition, this.#from, to)
+    const from = this.#from
+    return (
+      keepsApart(load, partition, from, to) &&
+      keepsLeaderRack(partition, from, to) &&
+      keepsMinSites(load, partition, from, to)
+    )
   }
 
   #search(start: number, matches: (partition: BalancePartition) => boolean): number {

@@ -4,9 +4,9 @@ import type { ClusterLoad } from './cluster-load.ts'
 import { type InSlices, sortInSlices } from './in-slices.ts'
 import { byName, targetFor } from './targets.ts'
 import type { Plan } from './plan.ts'
-import { sharesFewerRacks } from './site.ts'
+import { sharesFewerRacks, sharesFewerSites } from './location.ts'
 
-/** If a rack or host has several replicas of a partition, moves one of them to a rack or host with fewer replicas. */
+/** If a site, rack or host has several replicas of a partition, moves one of them to a place with fewer replicas. */
 export function* spreadOut(load: ClusterLoad, plan: Plan): InSlices<void> {
   if (plan.full) return
   const movable: BalancePartition[] = []
@@ -30,7 +30,7 @@ interface CandidateMove {
 
 /** Returns the first move that improves the placement. Starts with the worst-placed replicas and the best targets. */
 function betterTarget(load: ClusterLoad, partition: BalancePartition): CandidateMove | undefined {
-  const closeness = ({ id, site }: BrokerLoad): number => load.closeness(partition, id, site)
+  const closeness = ({ id, location }: BrokerLoad): number => load.closeness(partition, id, location)
   const sources = partition.replicas
     .map((id) => load.broker(id))
     .filter((broker) => (broker.state === 'live' || broker.state === 'closed') && closeness(broker) > 0)
@@ -41,10 +41,11 @@ function betterTarget(load: ClusterLoad, partition: BalancePartition): Candidate
   for (const from of sources) {
     const to = targetFor(load, partition, from)
     if (to === undefined) continue
-    const [before, after] = [closeness(from), load.closeness(partition, from.id, to.site)]
+    const [before, after] = [closeness(from), load.closeness(partition, from.id, to.location)]
     if (after >= before) continue
+    if (load.hasSites && sharesFewerSites(after, before)) return { from, to, reason: { kind: 'sites' } }
     const isRack = sharesFewerRacks(after, before)
-    return { from, to, reason: isRack ? { kind: 'racks' } : { kind: 'hosts', host: from.site.host.name } }
+    return { from, to, reason: isRack ? { kind: 'racks' } : { kind: 'hosts', host: from.location.host.name } }
   }
   return undefined
 }

@@ -1,13 +1,14 @@
-import { type BrokerId, groupBy } from '@gregor/base'
+import { type BrokerId, groupBy, siteOfRack } from '@gregor/base'
 import type { BalanceBroker, BalanceCluster } from './cluster.ts'
 import { forEachInSlices, type InSlices } from './in-slices.ts'
 
 /** Smaller deviations are not reported. The same tolerance applies to individual brokers. */
 const TOLERANCE_MAX = 0.1
 
-/** Brokers whose load cannot be brought to a fair share, because partitions must be spread across racks and hosts. */
+/** Brokers whose load cannot be brought to a fair share, because partitions must be spread across sites, racks and hosts. */
 export interface UnevenSite {
-  /** Undefined if the brokers have no rack, or if the site is a single host within a rack. */
+  /** The brokers are those of one site, one rack or one host. The other two names are undefined. */
+  readonly site: string | undefined
   readonly rack: string | undefined
   readonly host: string | undefined
   readonly brokers: readonly BrokerId[]
@@ -16,15 +17,16 @@ export interface UnevenSite {
   readonly bound: 'least' | 'most'
 }
 
-interface Site extends Pick<UnevenSite, 'rack' | 'host' | 'brokers'> {
-  /** The hosts in a rack. */
-  readonly hosts: readonly Site[]
+/** A site, a rack or a host. */
+interface Group extends Pick<UnevenSite, 'site' | 'rack' | 'host' | 'brokers'> {
+  /** The racks in a site, or the hosts in a rack. */
+  readonly parts: readonly Group[]
   least: number
   most: number
 }
 
 export function* unevenSites(cluster: BalanceCluster): InSlices<UnevenSite[]> {
-  const sites = sitesOf(cluster)
+  const groups = groupsOf(cluster)
   let replicas = 0
   const partitionsByReplicas = new Map<number, number>()
   yield* forEachInSlices(cluster.partitions, ({ replicas: { length } }) => {
@@ -32,61 +34,72 @@ export function* unevenSites(cluster: BalanceCluster): InSlices<UnevenSite[]> {
     partitionsByReplicas.set(length, (partitionsByReplicas.get(length) ?? 0) + 1)
   })
   for (const [length, partitions] of partitionsByReplicas) {
-    spread(sites, length, (site, least, most) => {
-      site.least += partitions * least
-      site.most += partitions * most
-      spread(site.hosts, least, (host, hostLeast) => (host.least += partitions * hostLeast))
-      spread(site.hosts, most, (host, _, hostMost) => (host.most += partitions * hostMost))
-    })
+    for (const bound of ['least', 'most'] as const) addBound(groups, { bound, replicas: length, partitions })
   }
-  const average = replicas / sites.reduce((sum, { brokers }) => sum + brokers.length, 0)
-  return sites.flatMap((site) => {
-    const uneven = unevenOf(site, average)
-    return uneven.length > 0 ? uneven : site.hosts.flatMap((host) => unevenOf(host, average))
-  })
+  const average = replicas / groups.reduce((sum, { brokers }) => sum + brokers.length, 0)
+  return groups.flatMap((group) => unevenOf(group, average))
 }
 
-function unevenOf({ rack, host, brokers, least, most }: Site, average: number): UnevenSite[] {
-  const share = average * brokers.length
-  if (least > share * (1 + TOLERANCE_MAX)) return [{ rack, host, brokers, load: least / share, bound: 'least' }]
-  if (most < share * (1 - TOLERANCE_MAX)) return [{ rack, host, brokers, load: most / share, bound: 'most' }]
-  return []
+function addBound(
+  groups: readonly Group[],
+  {
+    bound,
+    replicas,
+    partitions
+  }: { readonly bound: UnevenSite['bound']; readonly replicas: number; readonly partitions: number }
+): void {
+  for (const [group, gets] of spread(groups, replicas)) {
+    group[bound] += partitions * gets[bound]
+    addBound(group.parts, { bound, replicas: gets[bound], partitions })
+  }
 }
 
-/** Returns each rack with its hosts. Also returns the hosts of the brokers that have no rack. */
-function sitesOf(cluster: BalanceCluster): Site[] {
+/** Reports the parts of a group only if the group as a whole can have a fair share. */
+function unevenOf({ parts, least, most, ...place }: Group, average: number): UnevenSite[] {
+  const share = average * place.brokers.length
+  if (least > share * (1 + TOLERANCE_MAX)) return [{ ...place, load: least / share, bound: 'least' }]
+  if (most < share * (1 - TOLERANCE_MAX)) return [{ ...place, load: most / share, bound: 'most' }]
+  return parts.flatMap((part) => unevenOf(part, average))
+}
+
+/** Returns the named sites, the racks that are in no such site, and the hosts of the brokers that have no rack. */
+function groupsOf(cluster: BalanceCluster): Group[] {
   const brokers = [...cluster.brokers]
     .filter(({ state }) => state !== 'leaving')
     .sort((left, right) => left.id - right.id)
-  const hosts = (some: readonly BalanceBroker[]): Site[] =>
-    [...groupBy(some, ({ id, host }) => host ?? id).values()].map((members) => ({
-      ...site(members),
+  const hosts = (some: readonly BalanceBroker[]): Group[] =>
+    Array.from(groupBy(some, ({ id, host }) => host ?? id).values(), (members) => ({
+      ...groupOf(members),
       host: members[0]!.host
     }))
-  const inRacks = groupBy(brokers, ({ rack }) => rack)
-  return [...inRacks].flatMap(([rack, members]) =>
-    rack === undefined ? hosts(members) : { ...site(members), rack, hosts: hosts(members) }
-  )
+  const racks = (some: readonly BalanceBroker[]): Group[] =>
+    Array.from(
+      groupBy(some, ({ rack }) => rack),
+      ([rack, members]) => ({ ...groupOf(members), rack, parts: hosts(members) })
+    )
+  return [...groupBy(brokers, ({ rack }) => rack && siteOfRack(rack))].flatMap(([site, members]) => {
+    if (site === undefined) return hosts(members)
+    return members.every(({ rack }) => rack === site)
+      ? racks(members)
+      : { ...groupOf(members), site, parts: racks(members) }
+  })
 }
 
-function site(members: readonly BalanceBroker[]): Site {
-  return { rack: undefined, host: undefined, brokers: members.map(({ id }) => id), hosts: [], least: 0, most: 0 }
+function groupOf(members: readonly BalanceBroker[]): Group {
+  const brokers = members.map(({ id }) => id)
+  return { site: undefined, rack: undefined, host: undefined, brokers, parts: [], least: 0, most: 0 }
 }
 
 /**
- * Calls `count` with the minimum and maximum number of replicas that each rack or host gets from one partition.
+ * Returns the minimum and maximum number of replicas that each group gets from one partition.
  * Replicas are assigned round-robin to the locations that still have an unused broker. In the last round, any such
  * location may be chosen.
  */
-function spread(
-  sites: readonly Site[],
-  replicas: number,
-  count: (site: Site, least: number, most: number) => void
-): void {
-  const gets = new Map(sites.map((one) => [one, { least: 0, most: 0 }]))
+function spread(groups: readonly Group[], replicas: number): Map<Group, { least: number; most: number }> {
+  const gets = new Map(groups.map((one) => [one, { least: 0, most: 0 }]))
   let left = replicas
   for (let round = 0; left > 0; round++) {
-    const open = sites.filter(({ brokers }) => brokers.length > round)
+    const open = groups.filter(({ brokers }) => brokers.length > round)
     if (open.length === 0) break
     for (const one of open) {
       const got = gets.get(one)!
@@ -95,5 +108,5 @@ function spread(
     }
     left -= open.length
   }
-  for (const [one, { least, most }] of gets) count(one, least, most)
+  return gets
 }

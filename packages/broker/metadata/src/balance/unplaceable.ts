@@ -3,8 +3,8 @@ import type { BrokerLoad } from './broker-load.ts'
 import type { BalanceCluster, BalancePartition, Unplaceable, UnplaceableReason } from './cluster.ts'
 import { type ClusterLoad, clusterLoad } from './cluster-load.ts'
 import { type InSlices, sortInSlices } from './in-slices.ts'
-import { biggestFirst, equalTargetFor, keepsApart, targetFor } from './targets.ts'
-import { sharesFewerRacks } from './site.ts'
+import { biggestFirst, equalTargetFor, keepsApart, keepsMinSites, targetFor } from './targets.ts'
+import { sharesFewerRacks, sharesFewerSites } from './location.ts'
 
 /**
  * Returns the replicas that could not be placed elsewhere if `leaver` were removed. Placement fails if too few brokers
@@ -19,7 +19,9 @@ export function* unplaceable(cluster: BalanceCluster, leaver: BrokerId): InSlice
   const placed = new Map<BalancePartition, BalancePartition>()
   const leaving = load.brokers.filter(({ id, state }) => state === 'leaving' && id !== leaver)
   for (const broker of leaving) yield* placeAll(load, broker, placed, targetFor)
-  return yield* placeAll(load, load.broker(leaver), placed, equalTargetFor)
+  const from = load.broker(leaver)
+  // The replicas of a lost site can only be rebuilt in the other sites.
+  return yield* placeAll(load, from, placed, from.isSiteDown ? targetFor : equalTargetFor)
 }
 
 /** Returns the replicas that cannot be placed. `placed` holds the state of the partitions after the earlier moves. */
@@ -47,10 +49,15 @@ function* placeAll(
 function reasonOf(load: ClusterLoad, partition: BalancePartition, from: BrokerLoad): UnplaceableReason {
   const others = load.live.filter(({ id }) => !partition.replicas.includes(id))
   if (others.length === 0) return { kind: 'brokers', liveBrokers: load.live.length }
-  const suitable = others.filter((to) => keepsApart(load, partition, from, to))
+  const suitable = others.filter(
+    (to) => keepsApart(load, partition, from, to) && keepsMinSites(load, partition, from, to)
+  )
   if (suitable.length === 0) {
-    const { rack, host } = from.site
-    const closeness = (to: BrokerLoad): number => load.closeness(partition, from.id, to.site)
+    const { site, rack, host } = from.location
+    const closeness = (to: BrokerLoad): number => load.closeness(partition, from.id, to.location)
+    const losesSite = (to: BrokerLoad): boolean =>
+      !keepsMinSites(load, partition, from, to) || (load.hasSites && sharesFewerSites(closeness(from), closeness(to)))
+    if (others.every(losesSite)) return { kind: 'sites', site: site.name }
     const isRack = others.every((to) => sharesFewerRacks(closeness(from), closeness(to)))
     return isRack ? { kind: 'racks', rack: rack.name } : { kind: 'hosts', host: host.name }
   }

@@ -44,6 +44,10 @@ export class DeltaBuilder {
     this.#configs.set(`${type} ${name}`, { type, name })
   }
 
+  hasConfig(type: number, name: string): boolean {
+    return this.#configs.has(`${type} ${name}`)
+  }
+
   clusterId(): void {
     this.#clusterIdSet = true
   }

@@ -1,19 +1,16 @@
-import type {
-  BrokerRegistration,
-  MetadataDelta,
-  MetadataImage,
-  PartitionImage,
-  QuorumMember,
-  TopicImage
-} from '../types.ts'
+import { forEachInSlices, type InSlices } from '../balance/in-slices.ts'
+import type { BrokerRegistration, MetadataDelta, MetadataImage, PartitionImage, QuorumMember } from '../types.ts'
 import { DeltaBuilder } from './delta-builder.ts'
 
 /** Returns the difference between two images. This is the delta when a snapshot replaces a node's state. */
-export function diffImages(before: MetadataImage, after: MetadataImage): MetadataDelta {
+export function* diffImages(before: MetadataImage, after: MetadataImage): InSlices<MetadataDelta> {
   const delta = new DeltaBuilder()
   if (before.clusterId !== after.clusterId) delta.clusterId()
   for (const topic of before.topics.values()) if (!after.topics.has(topic.id)) delta.removedTopic(topic)
-  for (const topic of after.topics.values()) diffTopic(before.topics.get(topic.id), topic, delta)
+  yield* forEachInSlices(allPartitions(after), (partition) => {
+    const old = before.partition(partition.topicId, partition.partition)
+    if (!sameVersion(old, partition)) delta.partition(old, partition)
+  })
   for (const id of new Set([...before.brokers.keys(), ...after.brokers.keys()])) {
     if (!sameRegistration(before.brokers.get(id), after.brokers.get(id))) delta.broker(id)
   }
@@ -22,16 +19,13 @@ export function diffImages(before: MetadataImage, after: MetadataImage): Metadat
   }
   if (before.acls.size !== after.acls.size || [...after.acls.keys()].some((text) => !before.acls.has(text)))
     delta.acls()
-  diffConfigs(before, after, delta)
-  diffConfigs(after, before, delta)
+  yield* diffConfigs(before, after, delta)
+  yield* diffConfigs(after, before, delta)
   return delta.build()
 }
 
-function diffTopic(before: TopicImage | undefined, after: TopicImage, delta: DeltaBuilder): void {
-  for (const partition of after.partitions) {
-    const old = before?.partitions[partition.partition]
-    if (!sameVersion(old, partition)) delta.partition(old, partition)
-  }
+function* allPartitions(image: MetadataImage): Generator<PartitionImage> {
+  for (const { partitions } of image.topics.values()) yield* partitions
 }
 
 /** The partition epoch increases with every change, so two states with the same epoch are equal. */
@@ -58,10 +52,10 @@ function sameMember(before: QuorumMember | undefined, after: QuorumMember | unde
   )
 }
 
-function diffConfigs(left: MetadataImage, right: MetadataImage, delta: DeltaBuilder): void {
-  for (const { type, name, values } of left.configResources()) {
+function diffConfigs(left: MetadataImage, right: MetadataImage, delta: DeltaBuilder): InSlices<void> {
+  return forEachInSlices(left.configResources(), ({ type, name, values }) => {
     const others = right.configOverrides(type, name)
     const same = values.size === others.size && [...values].every(([key, value]) => others.get(key) === value)
     if (!same) delta.config(type, name)
-  }
+  })
 }

@@ -6,25 +6,37 @@ export function partitionRecord(partition: PartitionImage): PartitionRecord {
   return { type: 'partition', ...state }
 }
 
-/** Converts the image to records, which form the content of a snapshot. */
-export function imageRecords(image: MetadataImage): MetadataRecord[] {
-  const records: MetadataRecord[] = []
-  if (image.clusterId !== undefined) records.push({ type: 'cluster', clusterId: image.clusterId })
-  for (const member of image.quorumMembers.values()) records.push({ type: 'quorumMember', member })
-  for (const registration of image.brokers.values()) records.push({ type: 'registerBroker', registration })
-  for (const topic of image.topics.values()) {
-    records.push({ type: 'topic', topicId: topic.id, name: topic.name })
-    for (const partition of topic.partitions) records.push(partitionRecord(partition))
-  }
-  for (const [topicId, moving] of image.reassignments) {
-    for (const [partition, reassignment] of moving) {
-      records.push({ type: 'reassignment', topicId, partition, reassignment })
+/**
+ * Lazily converts the image to records, which form the content of a snapshot. Later changes to the image do not affect
+ * the result. This call copies only references, because the states of partitions, brokers and configs are immutable.
+ */
+export function imageRecords(image: MetadataImage): Iterable<MetadataRecord> {
+  const { clusterId, nextProducerId } = image
+  const members = [...image.quorumMembers.values()]
+  const brokers = [...image.brokers.values()]
+  const topics = Array.from(image.topics.values(), ({ id, name, partitions }) => ({
+    id,
+    name,
+    partitions: partitions.slice()
+  }))
+  const moves = Array.from(image.reassignments, ([topicId, moving]) => ({ topicId, moving: [...moving] }))
+  const configs = [...image.configResources()]
+  const acls = [...image.acls.values()]
+  return (function* (): Generator<MetadataRecord> {
+    if (clusterId !== undefined) yield { type: 'cluster', clusterId }
+    for (const member of members) yield { type: 'quorumMember', member }
+    for (const registration of brokers) yield { type: 'registerBroker', registration }
+    for (const topic of topics) {
+      yield { type: 'topic', topicId: topic.id, name: topic.name }
+      for (const partition of topic.partitions) yield partitionRecord(partition)
     }
-  }
-  for (const { type, name, values } of image.configResources()) {
-    for (const [key, value] of values) records.push(configRecord(type, name, key, value))
-  }
-  for (const acl of image.acls.values()) records.push({ type: 'acl', acl })
-  if (image.nextProducerId > 0) records.push({ type: 'producerIds', nextProducerId: image.nextProducerId })
-  return records
+    for (const { topicId, moving } of moves) {
+      for (const [partition, reassignment] of moving) yield { type: 'reassignment', topicId, partition, reassignment }
+    }
+    for (const { type, name, values } of configs) {
+      for (const [key, value] of values) yield configRecord(type, name, key, value)
+    }
+    for (const acl of acls) yield { type: 'acl', acl }
+    if (nextProducerId > 0) yield { type: 'producerIds', nextProducerId }
+  })()
 }

@@ -1,6 +1,8 @@
 import { invariant, unreachable, type BrokerId, type PartitionIndex, type TopicId } from '@gregor/base'
 import { ConfigResourceType, type ConfigResourceImage } from '@gregor/config'
 import { type Acl, aclText } from '../acls/acl.ts'
+import { finish, type InSlices } from '../balance/in-slices.ts'
+import { completeRecord } from '../partition-changes.ts'
 import type {
   BrokerFencingRecord,
   ConfigRecord,
@@ -121,22 +123,55 @@ export class MetadataStore implements MetadataImage {
 
   /** Replaces the image with a snapshot taken at `index`. Returns the difference from the previous state. */
   restore(index: number, records: readonly MetadataRecord[]): MetadataDelta {
+    return finish(this.prepareRestore(index, [records]))()
+  }
+
+  /**
+   * Like `restore`, but builds the new state next to this image, which stays readable. Returns a function that switches
+   * to the new state. No entry may be applied in the meantime.
+   */
+  *prepareRestore(index: number, slices: Iterable<readonly MetadataRecord[]>): InSlices<() => MetadataDelta> {
+    const applied = this.#appliedIndex
     const next = new MetadataStore()
-    next.replay(index, records)
-    const delta = diffImages(this, next)
-    this.#adopt(next)
-    return delta
+    for (const records of slices) {
+      const unused = new DeltaBuilder()
+      for (const record of records) next.#apply(record, unused)
+      yield
+    }
+    next.#appliedIndex = index
+    const delta = yield* diffImages(this, next)
+    return () => {
+      invariant(this.#appliedIndex === applied, 'the metadata changed while a snapshot was being loaded', { index })
+      this.#adopt(next)
+      return delta
+    }
   }
 
   /** Converts the image to records. Replaying them into an empty store builds an equal image. */
   toRecords(): MetadataRecord[] {
-    return imageRecords(this)
+    return [...imageRecords(this)]
   }
 
-  /** Returns an independent copy, to which the active controller applies uncommitted records. */
+  /**
+   * Returns an independent copy, to which the active controller applies uncommitted records. The copy shares all
+   * immutable states, because a new controller must not be unresponsive while it rebuilds a large image.
+   */
   clone(): MetadataStore {
     const copy = new MetadataStore()
-    if (this.#appliedIndex > 0) copy.replay(this.#appliedIndex, this.toRecords())
+    copy.#appliedIndex = this.#appliedIndex
+    copy.#clusterId = this.#clusterId
+    copy.#nextProducerId = this.#nextProducerId
+    copy.#brokers = new Map(this.#brokers)
+    for (const { id, name, partitions } of this.#topics.values()) copy.#addTopic(id, name, partitions.slice())
+    copy.#configs = new Map(this.#configs)
+    copy.#replicas = this.#replicas.clone()
+    for (const [topicId, moving] of this.reassignments) {
+      for (const [partition, reassignment] of moving) {
+        copy.#reassignments.apply({ type: 'reassignment', topicId, partition, reassignment })
+      }
+    }
+    copy.#quorumMembers = new Map(this.#quorumMembers)
+    copy.#acls = new Map(this.#acls)
     return copy
   }
 
@@ -170,19 +205,17 @@ export class MetadataStore implements MetadataImage {
         if (this.#brokers.get(record.brokerId)?.epoch !== record.brokerEpoch) return undefined
         this.#brokers.delete(record.brokerId)
         return delta.broker(record.brokerId)
-      case 'topic': {
-        const { topicId, name } = record
-        const topic = { id: topicId, name, partitions: [] }
-        invariant(!this.#topicsByName.has(name), 'a new topic has the name of an existing one', { name })
-        this.#topics.set(topicId, topic)
-        this.#topicsByName.set(name, topic)
-        this.#namesByCollisionKey.set(collisionKey(name), name)
-        return undefined
-      }
+      case 'topic':
+        return this.#addTopic(record.topicId, record.name, [])
       case 'removeTopic':
         return this.#applyRemoveTopic(record, delta)
       case 'partition':
         return this.#applyPartition(record, delta)
+      case 'partitionChanges':
+        for (const change of record.changes) {
+          this.#applyPartition(completeRecord(this.partition(record.topicId, change.partition), change), delta)
+        }
+        return undefined
       case 'config':
         return this.#applyConfig(record, delta)
       case 'producerIds':
@@ -210,6 +243,14 @@ export class MetadataStore implements MetadataImage {
     }
   }
 
+  #addTopic(id: TopicId, name: string, partitions: PartitionImage[]): void {
+    invariant(!this.#topicsByName.has(name), 'a new topic has the name of an existing one', { name })
+    const topic = { id, name, partitions }
+    this.#topics.set(id, topic)
+    this.#topicsByName.set(name, topic)
+    this.#namesByCollisionKey.set(collisionKey(name), name)
+  }
+
   #applyFencing(record: BrokerFencingRecord, delta: DeltaBuilder): void {
     const { brokerId, brokerEpoch, fenced, inControlledShutdown } = record
     const registration = this.#brokers.get(brokerId)
@@ -220,8 +261,9 @@ export class MetadataStore implements MetadataImage {
 
   #applyPartition(record: PartitionRecord, delta: DeltaBuilder): void {
     const topic = this.#topics.get(record.topicId)
-    invariant(topic !== undefined, 'a partition record refers to a topic that does not exist', { ...record })
-    invariant(record.partition <= topic.partitions.length, 'partitions must be created in order', { ...record })
+    const details = { topicId: record.topicId, partition: record.partition }
+    invariant(topic !== undefined, 'a partition record refers to a topic that does not exist', details)
+    invariant(record.partition <= topic.partitions.length, 'partitions must be created in order', details)
     const before = topic.partitions[record.partition]
     // Copy field by field. A spread would give each object its own hidden class and triple its size.
     const after: PartitionImage = {
@@ -255,7 +297,10 @@ export class MetadataStore implements MetadataImage {
 
   #applyConfig(record: ConfigRecord, delta: DeltaBuilder): void {
     const resource = configResource(record.resourceType, record.resourceName)
-    const values = new Map(this.#configs.get(resource))
+    const before = this.#configs.get(resource)
+    // Readers and clones share the values from before this entry, so the entry's first record for a resource copies them.
+    const values =
+      before !== undefined && delta.hasConfig(record.resourceType, record.resourceName) ? before : new Map(before)
     if (record.value === undefined) values.delete(record.key)
     else values.set(record.key, record.value)
     if (values.size === 0) this.#configs.delete(resource)

@@ -1,10 +1,23 @@
 import type { BrokerId, PartitionIndex, TopicId } from '@gregor/base'
 import { entryOf } from '../entry-of.ts'
+import { sameBrokers } from '../same-brokers.ts'
 import type { PartitionImage } from '../types.ts'
+
+type PartitionsByTopic = Map<TopicId, Set<PartitionIndex>>
 
 /** Indexes partitions by broker, so that fencing a broker does not scan all topics. */
 export class ReplicaIndex {
-  readonly #byBroker = new Map<BrokerId, Map<TopicId, Set<PartitionIndex>>>()
+  #byBroker = new Map<BrokerId, PartitionsByTopic>()
+  /** The brokers whose entries are shared with a clone. Such an entry is copied before it is changed. */
+  #shared = new Set<BrokerId>()
+
+  clone(): ReplicaIndex {
+    const copy = new ReplicaIndex()
+    copy.#byBroker = new Map(this.#byBroker)
+    copy.#shared = new Set(this.#byBroker.keys())
+    this.#shared = new Set(this.#byBroker.keys())
+    return copy
+  }
 
   update(before: PartitionImage | undefined, after: PartitionImage): void {
     if (before !== undefined) {
@@ -16,11 +29,11 @@ export class ReplicaIndex {
 
   remove(partition: PartitionImage): void {
     for (const broker of partition.replicas) {
-      const topics = this.#byBroker.get(broker)
-      const partitions = topics?.get(partition.topicId)
+      const topics = this.#writable(broker)
+      const partitions = topics.get(partition.topicId)
       partitions?.delete(partition.partition)
-      if (partitions?.size === 0) topics?.delete(partition.topicId)
-      if (topics?.size === 0) this.#byBroker.delete(broker)
+      if (partitions?.size === 0) topics.delete(partition.topicId)
+      if (topics.size === 0) this.#byBroker.delete(broker)
     }
   }
 
@@ -31,11 +44,14 @@ export class ReplicaIndex {
   }
 
   #partitionsOf(broker: BrokerId, topicId: TopicId): Set<PartitionIndex> {
-    const topics = entryOf(this.#byBroker, broker, () => new Map<TopicId, Set<PartitionIndex>>())
-    return entryOf(topics, topicId, () => new Set())
+    return entryOf(this.#writable(broker), topicId, () => new Set())
   }
-}
 
-function sameBrokers(left: readonly BrokerId[], right: readonly BrokerId[]): boolean {
-  return left === right || (left.length === right.length && left.every((broker, index) => broker === right[index]))
+  #writable(broker: BrokerId): PartitionsByTopic {
+    const topics = entryOf(this.#byBroker, broker, (): PartitionsByTopic => new Map())
+    if (!this.#shared.delete(broker)) return topics
+    const copy = new Map(Array.from(topics, ([topicId, partitions]) => [topicId, new Set(partitions)]))
+    this.#byBroker.set(broker, copy)
+    return copy
+  }
 }

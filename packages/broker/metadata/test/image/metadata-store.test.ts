@@ -193,6 +193,16 @@ describe('the image', () => {
     )
   })
 
+  test('does not affect a clone when it changes', () => {
+    fc.assert(
+      fc.property(fc.array(step, { maxLength: 60 }), fc.nat(60), (steps, cut) => {
+        const clones: MetadataStore[] = []
+        play(steps, (image, index) => void (index === cut && clones.push(image.clone())))
+        for (const clone of clones) expect(content(clone)).toEqual(content(play(steps.slice(0, cut))))
+      })
+    )
+  })
+
   test('reports what changed when it is restored from a snapshot', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), fc.nat(60), (steps, cut) => {
@@ -320,4 +330,24 @@ describe('members of the quorum', () => {
     const removal: MetadataRecord = { type: 'removeQuorumMember', nodeId: BrokerId(1) }
     expect(decodeMetadataBatch(encodeMetadataBatch([removal]))).toEqual([removal])
   })
+})
+
+test('an entry with many keys of one resource changes neither a clone nor the values that were read before', () => {
+  const config = (key: string): MetadataRecord => ({
+    type: 'config',
+    resourceType: 4,
+    resourceName: '',
+    key,
+    value: '1'
+  })
+  const store = new MetadataStore()
+  store.replay(1, [config('first')])
+  const [before, clone] = [store.configOverrides(4, ''), store.clone()]
+  store.replay(
+    2,
+    Array.from({ length: 20_000 }, (_, key) => config(String(key)))
+  )
+  expect([before, clone.configOverrides(4, ''), store.configOverrides(4, '')].map(({ size }) => size)).toEqual([
+    1, 1, 20_001
+  ])
 })

@@ -1,17 +1,11 @@
 import {
   type Acl,
   aclFilterOf,
-  AclOperation,
-  AclPatternType,
-  AclPermission,
-  AclResourceType,
+  aclProblem,
   aclText,
   aclVersion,
-  clusterResourceName,
-  hostProblem,
   isHostRange,
   isKnownFilter,
-  isOf,
   matchesAcl,
   type MetadataRecord,
   removedAcl
@@ -24,6 +18,7 @@ import type {
   DeleteAclsResponseInput
 } from '@gregor/protocol/messages/delete-acls'
 import { raiseFeature } from '../feature-levels.ts'
+import { disownedAcl } from '../links/link-rules.ts'
 import { type Outcome, REQUEST_RECORDS_MAX } from '../outcome.ts'
 import type { ControllerState } from '../state.ts'
 
@@ -41,33 +36,32 @@ export function createAcls(state: ControllerState, { creations }: CreateAclsRequ
   const rangeSupport = raiseFeature(state, aclVersion, 1)
   let featureRecords: readonly MetadataRecord[] = []
   const added = new Map<string, Acl>()
+  const disowned: MetadataRecord[] = []
   const results = creations.map((creation) => {
-    const problem = problemOf(creation)
+    const acl = aclOf(creation)
+    const problem = aclProblem(acl)
     if (problem !== undefined) return invalid(problem)
     if (isHostRange(creation.host)) {
       if ('code' in rangeSupport) return { errorCode: rangeSupport.code, errorMessage: rangeSupport.message }
       featureRecords = rangeSupport
     }
-    const acl = aclOf(creation)
     const text = aclText(acl)
     if (!state.image.acls.has(text)) added.set(text, acl)
+    disowned.push(...disownedAcl(state, text))
     return done
   })
   if (added.size > REQUEST_RECORDS_MAX) return { records: [], response: { results: creations.map(() => tooMany) } }
   const aclRecords = Array.from(added.values(), (acl): MetadataRecord => ({ type: 'acl', acl }))
-  return { records: [...featureRecords, ...aclRecords], response: { results } }
+  return { records: [...featureRecords, ...aclRecords, ...disowned], response: { results } }
 }
 
 /** DeleteAcls (31): atomically removes all ACLs that match any filter. */
-export function deleteAcls(
-  { image }: ControllerState,
-  { filters }: DeleteAclsRequest
-): Outcome<DeleteAclsResponseInput> {
+export function deleteAcls(state: ControllerState, { filters }: DeleteAclsRequest): Outcome<DeleteAclsResponseInput> {
   const removed = new Set<Acl>()
   const filterResults = filters.map((requested): DeleteAclsFilterResultInput => {
     const filter = aclFilterOf(requested)
     if (!isKnownFilter(filter)) return { ...invalid('The filter has an unknown code'), matchingAcls: [] }
-    const matching = [...image.acls.values()].filter((acl) => matchesAcl(filter, acl))
+    const matching = [...state.image.acls.values()].filter((acl) => matchesAcl(filter, acl))
     for (const acl of matching) removed.add(acl)
     return { ...done, matchingAcls: matching.map(removedAcl) }
   })
@@ -75,27 +69,8 @@ export function deleteAcls(
     return { records: [], response: { filterResults: filters.map(() => ({ ...tooMany, matchingAcls: [] })) } }
   }
   const records = Array.from(removed, (acl): MetadataRecord => ({ type: 'removeAcl', acl }))
-  return { records, response: { filterResults } }
-}
-
-function problemOf(creation: AclCreation): string | undefined {
-  const { resourceType, resourceName, resourcePatternType, principal, operation, permissionType } = creation
-  const isCode = (codes: Readonly<Record<string, number>>, code: number): boolean =>
-    isOf(codes, code) && code !== AclResourceType.any
-  if (!isCode(AclResourceType, resourceType)) return `Invalid resourceType ${resourceType}`
-  if (resourcePatternType !== AclPatternType.literal && resourcePatternType !== AclPatternType.prefixed) {
-    return `Invalid patternType ${resourcePatternType}`
-  }
-  if (!isCode(AclOperation, operation)) return `Invalid operation ${operation}`
-  if (!isCode(AclPermission, permissionType)) return `Invalid permissionType ${permissionType}`
-  if (resourceName === '') return 'Resource name should not be empty'
-  if (resourceType === AclResourceType.cluster && resourceName !== clusterResourceName) {
-    return `The only valid name for the CLUSTER resource is ${clusterResourceName}`
-  }
-  if (!principal.includes(':')) {
-    return `Could not parse principal from \`${principal}\` (no colon is present separating the principal type from the principal name)`
-  }
-  return hostProblem(creation.host)
+  const disowned = [...removed].flatMap((acl) => disownedAcl(state, aclText(acl)))
+  return { records: [...records, ...disowned], response: { filterResults } }
 }
 
 function aclOf({ resourcePatternType: patternType, permissionType: permission, ...rest }: AclCreation): Acl {

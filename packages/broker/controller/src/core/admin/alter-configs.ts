@@ -12,6 +12,7 @@ import type {
   IncrementalAlterConfigsRequest,
   IncrementalAlterConfigsResponseInput
 } from '@gregor/protocol/messages/incremental-alter-configs'
+import { copiedConfigRefusal } from '../links/link-rules.ts'
 import { errorFields, type Operation, type Refusal, reject, REQUEST_RECORDS_MAX } from '../outcome.ts'
 import { inSlices } from '../slices.ts'
 import type { ControllerState } from '../state.ts'
@@ -88,7 +89,10 @@ function alterOne<Resource extends Altered>(
   const [twice] = repeated(resource.configs.map(({ name }) => name))
   if (twice !== undefined) return reject(ErrorCode.INVALID_REQUEST, `Config ${twice} is changed twice in the request`)
   const wanted = wantedOf(state, resource, kind.value)
-  return wanted.ok ? configChange(state, resource, { kind: kind.value, after: wanted.value }) : wanted
+  if (!wanted.ok) return wanted
+  const isTopic = resource.resourceType === ConfigResourceType.topic
+  const copied = isTopic ? copiedConfigRefusal(state, resource.resourceName, wanted.value) : undefined
+  return copied === undefined ? configChange(state, resource, { kind: kind.value, after: wanted.value }) : err(copied)
 }
 
 function incremental(

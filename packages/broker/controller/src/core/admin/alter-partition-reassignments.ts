@@ -15,6 +15,7 @@ import type {
 import { raiseFeature } from '../feature-levels.ts'
 import { movePartition, MOVES_LEVEL } from '../move-partition.ts'
 import { errorFields, type Operation, type Refusal, reject } from '../outcome.ts'
+import { siteShortage } from '../sites/site-configs.ts'
 import { inSlices } from '../slices.ts'
 import { canLead, type ControllerState } from '../state.ts'
 import { topicRules, type TopicRules } from '../topic-rules.ts'
@@ -95,7 +96,8 @@ function reassign(state: ControllerState, { topic: name, partition: index, repli
     return move(state, partition, { original, target: original }, rules)
   }
   const target = replicas.map(BrokerId)
-  const problem = targetProblem(state, target, partition)
+  const problem =
+    targetProblem(state, target, partition) ?? siteShortage(state, rules, { replicas: target, before: original })
   if (problem !== undefined) return reject(ErrorCode.INVALID_REPLICA_ASSIGNMENT, problem)
   if (!how.mayChangeFactor && target.length !== original.length) {
     const message = `The replication factor is changed from ${original.length} to ${target.length}`

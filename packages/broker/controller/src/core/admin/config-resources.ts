@@ -20,9 +20,11 @@ import {
 import { topicNameProblem, type MetadataRecord } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { refusal, type Refusal, reject } from '../outcome.ts'
+import { sitesOfConfigs, sitesOfTopic } from '../sites/site-configs.ts'
 import type { ControllerState } from '../state.ts'
 import { type Consequences, tierOfDefaults, tierOfTopic } from '../tier/tier-configs.ts'
 import { defaultSources } from '../topic-rules.ts'
+import { shareLimitsOfGroup } from './share-limits.ts'
 
 /** A topic, a group, a client metrics subscription, a broker, or all brokers (with an empty name). */
 export interface ConfigResource {
@@ -81,6 +83,7 @@ const kinds: ReadonlyMap<number, ResourceKind> = new Map<number, ResourceKind>([
       // As in Kafka, the group need not exist yet.
       problem: (_, name) => nameless(name, 'A group'),
       check: ({ config }, configs) => checkGroupConfigs(configs, config.values),
+      consequences: shareLimitsOfGroup,
       resolve: ({ image, config }, key, configs) => resolveGroupEntry(key, configs, defaultSources(image, config))
     }
   ]
@@ -136,7 +139,8 @@ export function configChange(
   const checked = kind.check(state, resourceType === ConfigResourceType.broker ? changed : after)
   if (!checked.ok) return reject(ErrorCode[checked.error.code], checked.error.message)
   const own = resourceType === ConfigResourceType.broker && resourceName !== ''
-  if (own && changed.has('min.insync.replicas')) return err(ownMinIsr())
+  const shared = own ? clusterWideKeys.find((name) => changed.has(name)) : undefined
+  if (shared !== undefined) return err(notClusterWide(shared))
   const isForOne = (key: ConfigKey | undefined): boolean =>
     key?.dynamicForListener === true || key?.whileRunning === true
   const forOne = own ? undefined : [...changed.keys()].find((name) => isForOne(kind.keyOf(name)))
@@ -144,7 +148,10 @@ export function configChange(
   const { values, withoutEffect } = checked.value
   const consequences = kind.consequences?.(state, resourceName, new Map([...after, ...values])) ?? ok([])
   if (!consequences.ok) return consequences
-  const records = [...consequences.value]
+  const sites = sitesOf(state, resource, new Map([...values].filter(([key, value]) => before.get(key) !== value)))
+  if (!sites.ok) return sites
+  // The tier and the sites may both raise gregor.version. The record with the higher level must come last.
+  const records = [...consequences.value, ...sites.value]
   for (const [key, value] of values) {
     if (before.get(key) !== value) records.push({ type: 'config', resourceType, resourceName, key, value })
   }
@@ -155,10 +162,25 @@ export function configChange(
   return ok({ records, warning: effectWarning(withoutEffect.filter(({ name }) => changed.has(name))) })
 }
 
-/** Leader elections require `min.insync.replicas` to be the same on all brokers (KIP-966). */
-function ownMinIsr(): Refusal {
-  const message =
-    'min.insync.replicas must be the same on all brokers: set it as the cluster-wide default (with an empty broker name) or for a topic'
+function sitesOf(
+  state: ControllerState,
+  { resourceType, resourceName: name }: ConfigResource,
+  changed: Configs
+): Consequences {
+  if (resourceType === ConfigResourceType.broker) return sitesOfConfigs(state, changed)
+  const topic = resourceType === ConfigResourceType.topic ? state.image.topicByName(name) : undefined
+  if (topic === undefined) return ok([])
+  const partitions = topic.partitions.map(
+    ({ partition, replicas }) => state.image.reassignment(topic.id, partition)?.target ?? replicas
+  )
+  return sitesOfTopic(state, { name, partitions }, changed)
+}
+
+/** Leader elections require these configs to be the same on all brokers (KIP-966). */
+const clusterWideKeys = ['min.insync.replicas', 'min.insync.racks', 'gregor.leader.racks']
+
+function notClusterWide(key: string): Refusal {
+  const message = `${key} must be the same on all brokers: set it as the cluster-wide default (with an empty broker name) or for a topic`
   return refusal(ErrorCode.INVALID_CONFIG, message)
 }
 

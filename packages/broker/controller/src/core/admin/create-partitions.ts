@@ -7,9 +7,11 @@ import type {
   CreatePartitionsTopic,
   CreatePartitionsTopicResultInput
 } from '@gregor/protocol/messages/create-partitions'
+import { mirrorRefusal } from '../links/link-rules.ts'
 import { errorFields, type Operation, refusal, type Refusal, reject, REQUEST_RECORDS_MAX } from '../outcome.ts'
 import { inSlices } from '../slices.ts'
 import type { ControllerState, OperationContext } from '../state.ts'
+import { topicRules, type TopicRules } from '../topic-rules.ts'
 import { repeated } from './create-topics.ts'
 import { newPartition } from './new-partition.ts'
 import { assignReplicas, manualReplicas, type Replicas } from './replica-assignment.ts'
@@ -42,10 +44,11 @@ function grow(
 ): Result<readonly MetadataRecord[], Refusal> {
   const topic = state.image.topicByName(requested.name)
   if (topic === undefined) return reject(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Topic ${requested.name} does not exist`)
-  const problem = countProblem(topic, requested, context)
+  const problem = mirrorRefusal(state, topic, 'the number of partitions') ?? countProblem(topic, requested, context)
   if (problem !== undefined) return err(problem)
   const first = topic.partitions.length
-  const added = { partitionCount: requested.count - first, replicationFactor: factorOf(state, topic) }
+  const rules = topicRules(state.image, state.config)(topic.name)
+  const added = { rules, partitionCount: requested.count - first, replicationFactor: factorOf(state, topic) }
   const replicas =
     requested.assignments === null
       ? assignReplicas(state, context, { ...added, firstPartition: first })
@@ -74,7 +77,7 @@ function countProblem(topic: TopicImage, requested: CreatePartitionsTopic, conte
 }
 
 /** The first partition may have extra replicas because it is being reassigned. */
-function factorOf({ image }: ControllerState, { id, partitions }: TopicImage): number {
+export function factorOf({ image }: ControllerState, { id, partitions }: TopicImage): number {
   const { partition, replicas } = partitions[0]!
   return (image.reassignment(id, partition)?.original ?? replicas).length
 }
@@ -82,7 +85,11 @@ function factorOf({ image }: ControllerState, { id, partitions }: TopicImage): n
 function manual(
   state: ControllerState,
   { name, assignments }: CreatePartitionsTopic,
-  { partitionCount, replicationFactor }: { readonly partitionCount: number; readonly replicationFactor: number }
+  {
+    partitionCount,
+    replicationFactor,
+    rules
+  }: { readonly partitionCount: number; readonly replicationFactor: number; readonly rules: TopicRules }
 ): Result<readonly Replicas[], Refusal> {
   if (assignments?.length !== partitionCount) {
     const message = `The request adds ${partitionCount} partition(s), but has ${assignments?.length} assignment(s)`
@@ -90,7 +97,7 @@ function manual(
   }
   const replicas: Replicas[] = []
   for (const { brokerIds } of assignments) {
-    const checked = manualReplicas(state, brokerIds)
+    const checked = manualReplicas(state, brokerIds, rules)
     if (!checked.ok) return checked
     if (checked.value.length !== replicationFactor) {
       const message = `Topic ${name} has a replication factor of ${replicationFactor}, but an assignment has ${brokerIds.length} replicas`

@@ -25,10 +25,11 @@ import type {
   CreateTopicsResponseInput
 } from '@gregor/protocol/messages/create-topics'
 import { type Operation, refusal, type Refusal, reject, REQUEST_RECORDS_MAX } from '../outcome.ts'
+import { sitesOfTopic } from '../sites/site-configs.ts'
 import { inSlices } from '../slices.ts'
 import type { ControllerState, OperationContext } from '../state.ts'
 import { tierOfTopic } from '../tier/tier-configs.ts'
-import { defaultSources } from '../topic-rules.ts'
+import { defaultSources, rulesOfConfigs, type TopicRules } from '../topic-rules.ts'
 import { effectWarning } from './config-resources.ts'
 import { newPartition } from './new-partition.ts'
 import { assignReplicas, manualReplicas, type Replicas } from './replica-assignment.ts'
@@ -47,13 +48,15 @@ export function createTopics(request: CreateTopicsRequest, requestId?: string): 
     items: request.topics,
     begin: (state, context) => {
       const configsInForce = effectiveConfigs(state)
+      const sources = defaultSources(state.image, state.config)
+      const rulesOf = oncePerOverrides((overrides) => rulesOfConfigs(overrides, sources))
       return (topic, recordsLeft) => {
         if (reportedTwice.has(topic.name)) return []
         if (twice.has(topic.name)) reportedTwice.add(topic.name)
         const ownId = requestId === undefined ? undefined : TopicId(uuidAt(topics.length, requestId))
         const outcome = twice.has(topic.name)
           ? reject(ErrorCode.INVALID_REQUEST, `Topic ${topic.name} appears twice in the request`)
-          : createTopic(state, topic, { ...context, recordsLeft, taken, ownId, configsInForce })
+          : createTopic(state, topic, { ...context, recordsLeft, taken, ownId, configsInForce, rulesOf })
         if (!taken.has(collisionKey(topic.name))) taken.set(collisionKey(topic.name), topic.name)
         topics.push(outcome.ok ? outcome.value.result : failure(topic, outcome.error))
         return outcome.ok && !request.validateOnly ? outcome.value.records : []
@@ -70,6 +73,7 @@ interface TopicContext extends OperationContext {
   /** The id that this request assigns to the topic, or undefined for a random id. */
   readonly ownId: TopicId | undefined
   readonly configsInForce: ConfigsInForce
+  readonly rulesOf: (overrides: ReadonlyMap<string, string>) => TopicRules
 }
 
 interface NewTopic {
@@ -89,11 +93,15 @@ function createTopic(state: ControllerState, topic: CreatableTopic, context: Top
   const tier = tierOfTopic(state, name, values)
   if (!tier.ok) return tier
   const isManual = topic.assignments.length > 0
-  const assignment = isManual ? manual(state, topic) : automatic(state, topic, context)
+  const rules = context.rulesOf(values)
+  const assignment = isManual ? manual(state, topic, rules) : automatic(state, topic, context, rules)
   if (!assignment.ok) return assignment
+  const sites = sitesOfTopic(state, { name, partitions: assignment.value }, values)
+  if (!sites.ok) return sites
   const topicId = unusedTopicId(state, context)
   const records = [
     ...tier.value,
+    ...sites.value,
     { type: 'topic' as const, topicId, name },
     ...assignment.value.map((replicas, partition) => newPartition(state, { topicId, partition, replicas })),
     ...configRecords(name, values),
@@ -163,7 +171,8 @@ export function configRecords(topic: string, configs: ReadonlyMap<string, string
 function automatic(
   state: ControllerState,
   topic: CreatableTopic,
-  context: TopicContext
+  context: TopicContext,
+  rules: TopicRules
 ): Result<readonly Replicas[], Refusal> {
   const { values } = state.config
   const partitionCount = topic.numPartitions === -1 ? values['num.partitions'] : topic.numPartitions
@@ -178,10 +187,14 @@ function automatic(
     return reject(ErrorCode.INVALID_REPLICATION_FACTOR, message)
   }
   if (partitionCount > context.recordsLeft) return tooMany
-  return assignReplicas(state, context, { partitionCount, replicationFactor })
+  return assignReplicas(state, context, { partitionCount, replicationFactor, rules })
 }
 
-function manual(state: ControllerState, topic: CreatableTopic): Result<readonly Replicas[], Refusal> {
+function manual(
+  state: ControllerState,
+  topic: CreatableTopic,
+  rules: TopicRules
+): Result<readonly Replicas[], Refusal> {
   const { assignments, numPartitions, replicationFactor } = topic
   if (numPartitions !== -1 || replicationFactor !== -1) {
     const message = 'With a manual partition assignment, the partition count and the replication factor must both be -1'
@@ -193,7 +206,7 @@ function manual(state: ControllerState, topic: CreatableTopic): Result<readonly 
       const message = `The manual partition assignment must list each of the partitions 0 to ${assignments.length - 1} exactly once`
       return reject(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message)
     }
-    const checked = manualReplicas(state, brokerIds)
+    const checked = manualReplicas(state, brokerIds, rules)
     if (!checked.ok) return checked
     if (checked.value.length !== (replicas[0] ?? checked.value).length) {
       const message = 'All partitions of the manual partition assignment must have the same number of replicas'

@@ -7,6 +7,7 @@ import type {
   DeleteTopicsResponseInput,
   DeleteTopicState
 } from '@gregor/protocol/messages/delete-topics'
+import { beforeMirrorRemoval } from '../links/link-rules.ts'
 import { type Operation, refusal, type Refusal } from '../outcome.ts'
 import { inSlices } from '../slices.ts'
 import type { ControllerState } from '../state.ts'
@@ -34,7 +35,11 @@ export function deleteTopics(request: DeleteTopicsRequest): Operation<DeleteTopi
       }
       removed.add(id).add(name)
       responses.push({ name, topicId: id, errorCode: ErrorCode.NONE, errorMessage: null })
-      return [...beforeRemoval(state, found, context.wallMs), { type: 'removeTopic', topicId: id }]
+      return [
+        ...beforeRemoval(state, found, context.wallMs),
+        ...beforeMirrorRemoval(state, found),
+        { type: 'removeTopic', topicId: id }
+      ]
     },
     response: () => ({ responses })
   })

@@ -1,9 +1,12 @@
-import { BrokerId, ok, type Result } from '@gregor/base'
+import { BrokerId, ok, type Result, sitesOfBrokers } from '@gregor/base'
 import { type BrokerRegistration, hostOf, placeReplicas } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { isDraining } from '../draining.ts'
 import { type Refusal, reject } from '../outcome.ts'
+import { inRankOrder, leaderRankOf } from '../sites/leader-racks.ts'
+import { siteShortage } from '../sites/site-configs.ts'
 import { canLead, type ControllerState, type OperationContext } from '../state.ts'
+import type { TopicRules } from '../topic-rules.ts'
 
 /** The replicas of one partition, preferred leader first. */
 export type Replicas = readonly BrokerId[]
@@ -11,27 +14,58 @@ export type Replicas = readonly BrokerId[]
 /**
  * Assigns replicas for `partitionCount` new partitions, skipping brokers whose log dirs are all cordoned. Live brokers
  * are used first. If there are too few, the remaining replicas go to registered brokers that are down. Those brokers
- * copy the data when they return.
+ * copy the data when they return. The same applies if the live brokers are in fewer sites than `min.insync.racks`.
  */
 export function assignReplicas(
   state: ControllerState,
   context: OperationContext,
-  options: { readonly partitionCount: number; readonly replicationFactor: number; readonly firstPartition?: number }
+  options: {
+    readonly partitionCount: number
+    readonly replicationFactor: number
+    readonly firstPartition?: number
+    readonly rules: TopicRules
+  }
 ): Result<readonly Replicas[], Refusal> {
-  const { partitionCount, replicationFactor, firstPartition = 0 } = options
+  const { partitionCount, replicationFactor, firstPartition = 0, rules } = options
   const registered = Array.from(state.image.brokers.values(), (broker) => ({ ...broker, host: hostOf(broker) }))
   const all = registered.filter(({ id }) => state.sessions.get(id)?.cordoned !== true && !isDraining(state.image, id))
   const up = all.filter((broker) => canLead(state, broker.id))
   const down = all.filter((broker) => !up.includes(broker))
   const problem = factorProblem(replicationFactor, { registered, all, up })
   if (problem !== undefined) return reject(ErrorCode.INVALID_REPLICATION_FACTOR, problem)
-  const onUp = Math.min(replicationFactor, up.length)
   const start = context.random.int(up.length)
-  const placed = placeReplicas({ brokers: up, partitionCount, replicationFactor: onUp, start, firstPartition })
+  const rank = leaderRankOf(state.image, rules) ?? (() => 0)
+  if (lacksSites(state, { up, all }, Math.min(rules.minSites, replicationFactor))) {
+    const leaderRank = (id: BrokerId): number => (canLead(state, id) ? rank(id) : Number.MAX_SAFE_INTEGER)
+    return ok(placeReplicas({ brokers: all, partitionCount, replicationFactor, start, firstPartition, leaderRank }))
+  }
+  const onUp = Math.min(replicationFactor, up.length)
+  const placed = placeReplicas({
+    brokers: up,
+    partitionCount,
+    replicationFactor: onUp,
+    start,
+    firstPartition,
+    leaderRank: rank
+  })
   if (onUp === replicationFactor) return ok(placed)
   const rest = replicationFactor - onUp
   const more = placeReplicas({ brokers: down, partitionCount, replicationFactor: rest, start: 0, firstPartition })
   return ok(placed.map((replicas, index) => [...replicas, ...more[index]!]))
+}
+
+/** Whether brokers that are down must get replicas, so that the partitions span enough sites. */
+function lacksSites(
+  { image }: ControllerState,
+  brokers: Readonly<Record<'all' | 'up', readonly BrokerRegistration[]>>,
+  minSites: number
+): boolean {
+  const count = (some: readonly BrokerRegistration[]): number =>
+    sitesOfBrokers(
+      image,
+      some.map(({ id }) => id)
+    ).length
+  return minSites > 1 && count(brokers.up) < Math.min(minSites, count(brokers.all))
 }
 
 function factorProblem(
@@ -50,7 +84,11 @@ function factorProblem(
 }
 
 /** Checks the replicas that a client has chosen for one partition. */
-export function manualReplicas(state: ControllerState, ids: readonly number[]): Result<Replicas, Refusal> {
+export function manualReplicas(
+  state: ControllerState,
+  ids: readonly number[],
+  rules: TopicRules
+): Result<Replicas, Refusal> {
   const replicas = ids.map((id) => BrokerId(id))
   const invalid = (message: string) => reject(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message)
   if (replicas.length === 0) return invalid('The manual partition assignment includes an empty replica list')
@@ -66,5 +104,6 @@ export function manualReplicas(state: ControllerState, ids: readonly number[]): 
       `All brokers in the manual partition assignment ${ids.join(',')} are down, so the partition would have no leader`
     )
   }
-  return ok(replicas)
+  const shortage = siteShortage(state, rules, { replicas })
+  return shortage === undefined ? ok(inRankOrder(replicas, leaderRankOf(state.image, rules))) : invalid(shortage)
 }

@@ -5,7 +5,10 @@ import {
   features,
   finalizedLevel,
   gregorVersion,
-  type MetadataRecord
+  LARGE_CLUSTER_LEVEL,
+  LINK_LEVEL,
+  type MetadataRecord,
+  shareLimitsVersion
 } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import type {
@@ -13,10 +16,13 @@ import type {
   UpdateFeaturesRequest,
   UpdateFeaturesResponseInput
 } from '@gregor/protocol/messages/update-features'
-import { findBlocker, whyLevelIsFinal } from '../feature-levels.ts'
+import { findBlocker, whyLevelIsFinal, whyLogsAreUnreadable } from '../feature-levels.ts'
+import { whatNeedsLinks } from '../links/link-rules.ts'
 import type { Outcome } from '../outcome.ts'
+import { SITES_LEVEL, whatNeedsSites } from '../sites/site-configs.ts'
 import type { ControllerState } from '../state.ts'
 import { TIER_LEVEL, whatNeedsTier } from '../tier/tier-configs.ts'
+import { whatNeedsShareLimits } from './share-limits.ts'
 
 /** Kafka's FeatureUpdate.UpgradeType codes. */
 const UpgradeType = { upgrade: 1, safeDowngrade: 2, unsafeDowngrade: 3 } as const
@@ -96,9 +102,17 @@ function changeOf(state: ControllerState, update: FeatureUpdateKey): readonly Me
   }
   const needed = feature === gregorVersion && level < TIER_LEVEL ? whatNeedsTier(state) : undefined
   if (needed !== undefined) return needed
+  const linked = feature === gregorVersion && level < LINK_LEVEL ? whatNeedsLinks(state) : undefined
+  if (linked !== undefined) return linked
+  const ofSites = feature === gregorVersion && level < SITES_LEVEL ? whatNeedsSites(state) : undefined
+  if (ofSites !== undefined) return ofSites
+  const offline = feature === gregorVersion && level < LARGE_CLUSTER_LEVEL ? whyLogsAreUnreadable(state) : undefined
+  if (offline !== undefined) return offline
   if (feature === aclVersion && level === 0 && [...state.image.acls.values()].some(({ host }) => isHostRange(host))) {
     return 'There are ACLs for address ranges, which that version would not enforce. Remove them first.'
   }
+  const limited = feature === shareLimitsVersion && level === 0 ? whatNeedsShareLimits(state) : undefined
+  if (limited !== undefined) return limited
   const blocker = findBlocker(state, feature, level)
   if (blocker === undefined) return [featureRecord(feature, level)]
   const { node, levels, remedy } = blocker

@@ -1,4 +1,4 @@
-import type { BrokerId } from '@gregor/base'
+import { type BrokerId, groupBy, namesSite, siteOfRack } from '@gregor/base'
 import {
   addingReplicas,
   type BalanceBroker,
@@ -10,7 +10,9 @@ import {
   removingReplicas
 } from '@gregor/metadata'
 import { isDraining } from '../draining.ts'
+import { leaderRankOf } from '../sites/leader-racks.ts'
 import { canTakeOver, type ControllerState } from '../state.ts'
+import { topicRules } from '../topic-rules.ts'
 import type { ReplicaLoads } from './replica-loads.ts'
 
 export interface BalanceKnowledge {
@@ -26,11 +28,20 @@ export interface BalanceKnowledge {
 /** Builds the planner's view of the cluster. Partitions are generated lazily, since there may be many. */
 export function balanceCluster(state: ControllerState, knowledge: BalanceKnowledge): BalanceCluster {
   const coming = bytesToCome(state, knowledge)
+  const sites = siteStates(state, knowledge)
   const brokers = Array.from(state.image.brokers.values(), (broker): BalanceBroker => {
     const { id, rack } = broker
     const { diskBytes, usedBytes } = knowledge.loads.volumes(id)
     const willUse = usedBytes === undefined ? undefined : Math.max(0, usedBytes + (coming.get(id) ?? 0))
-    return { id, rack, host: hostOf(broker), state: stateOf(state, broker, knowledge), diskBytes, usedBytes: willUse }
+    return {
+      id,
+      rack,
+      host: hostOf(broker),
+      state: stateOf(state, broker, sites.get(id)!, knowledge),
+      isSiteDown: sites.get(id) === 'down',
+      diskBytes,
+      usedBytes: willUse
+    }
   })
   return { brokers, partitions: { [Symbol.iterator]: () => partitionsOf(state, knowledge) } }
 }
@@ -49,14 +60,36 @@ function bytesToCome({ image }: ControllerState, { loads }: BalanceKnowledge): R
   return coming
 }
 
+/** `recovering`: some brokers of the site are up, but none has been up for as long as a broker may stay down. */
+type SiteState = 'down' | 'recovering' | 'up'
+
+/**
+ * Returns the state of each broker's site. Rebuilding a whole site in the other sites would fill their disks and links,
+ * so only an operator starts that, with a drain. A rack that names no site is always considered up.
+ */
+function siteStates(
+  { image, sessions }: ControllerState,
+  { nowMs, replaceAfterMs }: BalanceKnowledge
+): Map<BrokerId, SiteState> {
+  const states = new Map<BrokerId, SiteState>()
+  for (const brokers of groupBy([...image.brokers.values()], ({ rack }) => rack && siteOfRack(rack)).values()) {
+    const isNamed = brokers.some(({ rack }) => rack !== undefined && namesSite(rack))
+    const upMs = brokers.flatMap(({ id, fenced }) => (fenced ? [] : nowMs - (sessions.get(id)?.openedMs ?? nowMs)))
+    const state = !isNamed || upMs.some((ms) => ms >= replaceAfterMs) ? 'up' : upMs.length > 0 ? 'recovering' : 'down'
+    for (const { id } of brokers) states.set(id, state)
+  }
+  return states
+}
+
 function stateOf(
   state: ControllerState,
   broker: BrokerRegistration,
+  site: SiteState,
   knowledge: BalanceKnowledge
 ): BalanceBroker['state'] {
   const { id, fenced } = broker
   if (isDraining(state.image, id)) return 'leaving'
-  if (fenced) return isGone(state, id, knowledge) ? 'leaving' : 'away'
+  if (fenced) return site === 'up' && isGone(state, id, knowledge) ? 'leaving' : 'away'
   if (broker.inControlledShutdown) return 'away'
   return canTakeOver(state, id) && state.sessions.get(id)?.cordoned !== true ? 'live' : 'closed'
 }
@@ -77,14 +110,20 @@ export function silentMs(
   return nowMs - Math.max(sessions.get(broker)?.heardMs ?? activeSinceMs, activeSinceMs)
 }
 
-function* partitionsOf({ image }: ControllerState, { loads, wallMs }: BalanceKnowledge): Generator<BalancePartition> {
+function* partitionsOf(
+  { image, config }: ControllerState,
+  { loads, wallMs }: BalanceKnowledge
+): Generator<BalancePartition> {
+  const rules = topicRules(image, config)
   for (const { id: topicId, name: topic, partitions } of image.topics.values()) {
     const isByHand = handPlaced(image, topicId, wallMs)
+    const { minSites } = rules(topic)
+    const leaderRank = leaderRankOf(image, rules(topic))
     for (const { partition, replicas } of partitions) {
       const moving = image.reassignment(topicId, partition)
       const pinned = moving !== undefined ? 'moving' : isByHand(partition) ? 'by hand' : undefined
       const load = loads.partition(topic, partition)
-      yield { topicId, topic, partition, replicas: moving?.target ?? replicas, pinned, ...load }
+      yield { topicId, topic, partition, replicas: moving?.target ?? replicas, pinned, minSites, leaderRank, ...load }
     }
   }
 }

@@ -63,6 +63,7 @@ function explain(broker: string, left: readonly Unplaceable[]): string {
   const kinds = new Set(left.map(({ reason }) => reason.kind))
   const advice = [
     kinds.has('brokers') && 'start another broker, or lower the replication factor of these topics',
+    kinds.has('sites') && 'start another broker in the same site or in a new one',
     kinds.has('racks') && 'start another broker in the same rack',
     kinds.has('hosts') && 'start a broker on another host',
     kinds.has('disk') && 'free up disk space on other brokers'

@@ -4,11 +4,9 @@ import { isDraining } from '../draining.ts'
 import { raiseFeature } from '../feature-levels.ts'
 import { MOVES_LEVEL } from '../move-partition.ts'
 import type { ControllerState } from '../state.ts'
-import { minIsrOf, topicRules } from '../topic-rules.ts'
+import { hasEnoughInSync, topicRules } from '../topic-rules.ts'
 import { type ControllerTimes, silentMs } from './balance-cluster.ts'
-
-/** How long to pause balancing after a broker starts, while its caches are cold and its replicas are catching up. */
-const QUIET_MS = 60_000
+import type { UnsettledBrokers } from './unsettled-brokers.ts'
 
 const PARTITIONS_PER_SLICE = 256
 
@@ -16,29 +14,25 @@ const PARTITIONS_PER_SLICE = 256
 const cruiseControlTopic = '__CruiseControlMetrics'
 
 /** Returns a human-readable reason if the balancer cannot start any moves now. */
-export function* balanceObstacle(state: ControllerState, nowMs: number): InSlices<string | undefined> {
+export function* balanceObstacle(state: ControllerState, unsettled: UnsettledBrokers): InSlices<string | undefined> {
   const { image } = state
   const blocker = movesBlocker(state)
   if (blocker !== undefined) return blocker
   if (image.topicByName(cruiseControlTopic) !== undefined) return 'Cruise Control balances this cluster'
-  for (const { id, fenced } of image.brokers.values()) {
-    if (isDraining(image, id)) continue
-    if (fenced) return `broker ${id} is down`
-    const openedMs = state.sessions.get(id)?.openedMs ?? nowMs
-    if (nowMs - openedMs < QUIET_MS) return `broker ${id} or the controller started less than a minute ago`
-  }
-  const short = yield* underMinIsr(state)
+  const short = yield* underMinIsr(state, unsettled)
   return short === undefined ? undefined : `${short} has too few in-sync replicas`
 }
 
-function* underMinIsr({ image, config }: ControllerState): InSlices<string | undefined> {
+/** Ignores the partitions of unsettled brokers, because the balancer leaves those partitions out. */
+function* underMinIsr({ image, config }: ControllerState, unsettled: UnsettledBrokers): InSlices<string | undefined> {
   const rules = topicRules(image, config)
   let looked = 0
   for (const { name, partitions } of image.topics.values()) {
     const topic = rules(name)
     for (const partition of partitions) {
       if (++looked % PARTITIONS_PER_SLICE === 0) yield
-      if (partition.isr.length < minIsrOf(image, partition, topic)) return `${name}-${partition.partition}`
+      if (partition.replicas.some((id) => unsettled.has(id))) continue
+      if (!hasEnoughInSync(image, partition, topic)) return `${name}-${partition.partition}`
     }
   }
   return undefined

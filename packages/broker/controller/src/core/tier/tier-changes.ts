@@ -1,6 +1,7 @@
 import { type BrokerId, err, LeaderEpoch, ok, PartitionEpoch, type TopicId, unreachable } from '@gregor/base'
 import { brokerValues, checkTopicConfigs } from '@gregor/config'
 import {
+  ambiguousProducerIdsEnd,
   currentTermOf,
   gregorVersion,
   inheritedHistoryOf,
@@ -22,8 +23,10 @@ import { newPartition } from '../admin/new-partition.ts'
 import { assignReplicas } from '../admin/replica-assignment.ts'
 import { raiseFeature } from '../feature-levels.ts'
 import { type Operation, type Refusal, reject } from '../outcome.ts'
+import { PRODUCER_ID_RANGE } from '../producer-ids.ts'
+import { raiseForSites } from '../sites/site-configs.ts'
 import type { ControllerState, OperationContext } from '../state.ts'
-import { defaultSources } from '../topic-rules.ts'
+import { defaultSources, rulesOfConfigs } from '../topic-rules.ts'
 import { type Consequences, TIER_LEVEL, tierOfTopic, unawarePartition } from './tier-configs.ts'
 
 const invalid = (message: string): Consequences => reject(ErrorCode.INVALID_REQUEST, message)
@@ -115,12 +118,21 @@ function restore(
   if (!configs.ok) return invalid(configs.error.message)
   const tier = tierOfTopic(state, name, configs.value.values)
   if (!tier.ok) return tier
-  const assignment = assignReplicas(state, context, { partitionCount: origin.partitions.length, replicationFactor })
+  // The topic is restored even if this cluster has other sites. The health checks report a placement that falls short.
+  const sites = raiseForSites(state, configs.value.values)
+  if (!sites.ok) return sites
+  const rules = rulesOfConfigs(configs.value.values, defaultSources(image, state.config))
+  const assignment = assignReplicas(state, context, {
+    partitionCount: origin.partitions.length,
+    replicationFactor,
+    rules
+  })
   if (!assignment.ok) return assignment
   const epochs = { leaderEpoch: LeaderEpoch(origin.epoch), partitionEpoch: PartitionEpoch(origin.epoch) }
   return ok([
     ...tier.value,
-    ...(nextProducerId > image.nextProducerId ? [{ type: 'producerIds' as const, nextProducerId }] : []),
+    ...sites.value,
+    ...(mustSkipProducerIds(image, nextProducerId) ? [{ type: 'producerIds' as const, nextProducerId }] : []),
     leftoverRecord(topicId, undefined),
     originRecord(topicId, origin),
     { type: 'topic', topicId, name },
@@ -130,4 +142,12 @@ function restore(
       ...epochs
     }))
   ])
+}
+
+/** A former mirror may contain ids from its source's range. This cluster must not start giving out ids in that range. */
+function mustSkipProducerIds(image: ControllerState['image'], nextProducerId: number): boolean {
+  const rangeOf = (id: number): number => Math.floor(id / PRODUCER_ID_RANGE)
+  const isForeign =
+    ambiguousProducerIdsEnd(image) !== undefined && rangeOf(nextProducerId) !== rangeOf(image.nextProducerId)
+  return nextProducerId > image.nextProducerId && !isForeign
 }

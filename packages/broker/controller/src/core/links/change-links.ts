@@ -1,0 +1,150 @@
+import { err, ok, unreachable } from '@gregor/base'
+import {
+  aclText,
+  ambiguousProducerIdsEnd,
+  ambiguousProducerIdsRecord,
+  gregorVersion,
+  incidentRecord,
+  incidentsOf,
+  isReadOnly,
+  type Link,
+  type LinkChange,
+  LINK_LEVEL,
+  linkOf,
+  linkRecord,
+  type MetadataRecord,
+  mirrorsOf,
+  ownedAclRecord,
+  ownedAclsOf,
+  recoveryPointRecords,
+  removeIncidentRecord,
+  removeRecoveryPointRecord
+} from '@gregor/metadata'
+import { ErrorCode } from '@gregor/protocol'
+import { raiseFeature } from '../feature-levels.ts'
+import { type Operation, type Refusal, reject } from '../outcome.ts'
+import { PRODUCER_ID_RANGE } from '../producer-ids.ts'
+import type { ControllerState, OperationContext } from '../state.ts'
+import type { Consequences } from '../tier/tier-configs.ts'
+import { copyAcls } from './copy-acls.ts'
+import { disownedAcl } from './link-rules.ts'
+import { moveMirrors, raiseEpochs } from './mirror-states.ts'
+import { addMirror, updateMirror } from './mirror-topics.ts'
+
+/** A link keeps its newest incidents. The brokers' logs have all of them. */
+const INCIDENTS_MAX = 100
+
+/** The response is undefined on success. A broker resends a change if the response is lost, so each is idempotent. */
+export function changeLinks(change: LinkChange): Operation<Refusal | undefined> {
+  return (state, context) => {
+    const decided = decide(state, change, context)
+    return decided.ok ? { records: decided.value, response: undefined } : { records: [], response: decided.error }
+  }
+}
+
+function decide(state: ControllerState, change: LinkChange, context: OperationContext): Consequences {
+  const { image } = state
+  const withLink = (name: string, then: (link: Link) => Consequences): Consequences => {
+    const link = linkOf(image, name)
+    return link === undefined ? reject(ErrorCode.RESOURCE_NOT_FOUND, `Link ${name} does not exist`) : then(link)
+  }
+  switch (change.kind) {
+    case 'create-link':
+      return createLink(state, change.link, context)
+    case 'reverse-link':
+      return reverseLink(state, change, context)
+    case 'update-link':
+      return withLink(change.name, (link) => ok([linkRecord(link.name, { ...link, ...change.fields })]))
+    case 'delete-link':
+      return deleteLink(state, change.name)
+    case 'add-mirror':
+      return withLink(change.link, (link) => addMirror(state, link, change.topic, context))
+    case 'update-mirror':
+      return updateMirror(state, change, context)
+    case 'move-mirrors':
+      return withLink(change.link, (link) => moveMirrors(state, link, change, context))
+    case 'raise-epochs':
+      return raiseEpochs(state, change)
+    case 'copy-acls':
+      return withLink(change.link, (link) => copyAcls(state, link, change.acls))
+    case 'add-incident':
+      return withLink(change.link, ({ name }) => {
+        const oldest = incidentsOf(image, name)
+          .toSorted((left, right) => right.atMs - left.atMs)
+          .slice(INCIDENTS_MAX - 1)
+        return ok([...oldest.map((old) => removeIncidentRecord(name, old)), incidentRecord(name, change.incident)])
+      })
+    case 'store-recovery-points':
+      return withLink(change.link, ({ name }) => ok(recoveryPointRecords(image, name, change.points)))
+    case 'forget-recovery-point':
+      return ok([removeRecoveryPointRecord(change.link, change.topicId)])
+    case 'clear-incidents':
+      return withLink(change.link, ({ name }) => ok(withoutIncidents(state, name)))
+    default:
+      return unreachable(change)
+  }
+}
+
+function createLink(state: ControllerState, link: Link, context: OperationContext): Consequences {
+  const existing = linkOf(state.image, link.name)
+  if (existing !== undefined) {
+    const isRetry = JSON.stringify(existing) === JSON.stringify(link)
+    return isRetry ? ok([]) : reject(ErrorCode.DUPLICATE_RESOURCE, `Link ${link.name} already exists`)
+  }
+  const raised = raiseFeature(state, gregorVersion, LINK_LEVEL)
+  if ('code' in raised) return err(raised)
+  return ok([...raised, ...ownProducerIdRange(state, context), linkRecord(link.name, link)])
+}
+
+function reverseLink(
+  state: ControllerState,
+  { link, topics, removedAcls }: LinkChange & { readonly kind: 'reverse-link' },
+  context: OperationContext
+): Consequences {
+  const { image } = state
+  const stored = linkOf(image, link.name) ? ok([linkRecord(link.name, link)]) : createLink(state, link, context)
+  const records: MetadataRecord[] = []
+  for (const step of [stored, ...topics.map((topic) => addMirror(state, link, topic, context))]) {
+    if (!step.ok) return step
+    for (const record of step.value) records.push(record)
+  }
+  for (const acl of removedAcls)
+    if (image.acls.has(aclText(acl))) records.push({ type: 'removeAcl', acl }, ...disownedAcl(state, aclText(acl)))
+  return ok(records)
+}
+
+/** This limit keeps producer ids far below 2⁵³, even if the cluster has inherited high ids from a restore. */
+const PRODUCER_ID_RANGES = 2 ** 19
+
+/** Moves the cluster's producer ids to a random range, once. See `ambiguousProducerIdsEnd`. */
+function ownProducerIdRange({ image }: ControllerState, { random }: OperationContext): MetadataRecord[] {
+  if (ambiguousProducerIdsEnd(image) !== undefined) return []
+  const range = Math.floor(image.nextProducerId / PRODUCER_ID_RANGE) + 1 + random.int(PRODUCER_ID_RANGES)
+  return [
+    ambiguousProducerIdsRecord(image.nextProducerId),
+    { type: 'producerIds', nextProducerId: range * PRODUCER_ID_RANGE }
+  ]
+}
+
+function deleteLink(state: ControllerState, name: string): Consequences {
+  const { image } = state
+  if (linkOf(image, name) === undefined) return ok([])
+  const mirror = mirrorsOf(image, name).find(isReadOnly)
+  if (mirror !== undefined) {
+    const topic = image.topics.get(mirror.topicId)!.name
+    return reject(
+      ErrorCode.POLICY_VIOLATION,
+      `Topic ${topic} is still a mirror of link ${name}. Promote the link's topics or fail them over first`
+    )
+  }
+  const released = ownedAclsOf(image, name).map((acl) => ownedAclRecord(name, acl, false))
+  return ok([
+    ...withoutIncidents(state, name),
+    ...released,
+    ...recoveryPointRecords(image, name, []),
+    linkRecord(name, undefined)
+  ])
+}
+
+const withoutIncidents = ({ image }: ControllerState, link: string): MetadataRecord[] =>
+  incidentsOf(image, link).map((incident) => removeIncidentRecord(link, incident))

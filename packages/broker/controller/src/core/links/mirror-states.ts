@@ -1,0 +1,93 @@
+import { LeaderEpoch, ok, PartitionEpoch, PartitionIndex } from '@gregor/base'
+import {
+  isReadOnly,
+  type Link,
+  type LinkChange,
+  linkRecord,
+  type MetadataRecord,
+  type Mirror,
+  mirrorOf,
+  mirrorRecord,
+  type PartitionImage,
+  type PartitionRecord,
+  partitionRecord,
+  PROMOTION_EPOCHS
+} from '@gregor/metadata'
+import { ErrorCode } from '@gregor/protocol'
+import { reject } from '../outcome.ts'
+import type { ControllerState, OperationContext } from '../state.ts'
+import type { Consequences } from '../tier/tier-configs.ts'
+
+/**
+ * A Java client ignores metadata whose leader epoch is lower than one that it has seen (KIP-320). A mirror's epoch
+ * therefore stays this far ahead of the source's.
+ */
+export const EPOCH_HEADROOM = 100
+
+/** A leader epoch has 31 bits, and the mirror needs further epochs for its own elections and promotions. */
+const SOURCE_EPOCH_MAX = 2_000_000_000
+
+export function checkSourceEpochs(epochs: readonly number[]): Consequences {
+  const epoch = epochs.find((one) => one > SOURCE_EPOCH_MAX)
+  if (epoch === undefined) return ok([])
+  return reject(
+    ErrorCode.INVALID_REQUEST,
+    `The source's leader epoch ${epoch} is above the limit of ${SOURCE_EPOCH_MAX}`
+  )
+}
+
+export const withEpoch = (partition: PartitionImage, leaderEpoch: number): PartitionRecord => ({
+  ...partitionRecord(partition),
+  leaderEpoch: LeaderEpoch(leaderEpoch),
+  partitionEpoch: PartitionEpoch(partition.partitionEpoch + 1)
+})
+
+export function raiseEpochs(
+  { image }: ControllerState,
+  { partitions }: LinkChange & { readonly kind: 'raise-epochs' }
+): Consequences {
+  const checked = checkSourceEpochs(partitions.map(({ sourceEpoch }) => sourceEpoch))
+  if (!checked.ok) return checked
+  const raised = new Map<PartitionImage, number>()
+  for (const { topicId, partition: index, sourceEpoch } of partitions) {
+    const partition = image.partition(topicId, PartitionIndex(index))
+    if (partition === undefined || !isReadOnly(mirrorOf(image, topicId))) continue
+    raised.set(partition, Math.max(raised.get(partition) ?? partition.leaderEpoch + 1, sourceEpoch + EPOCH_HEADROOM))
+  }
+  return ok(Array.from(raised, ([partition, epoch]) => withEpoch(partition, epoch)))
+}
+
+export function moveMirrors(
+  { image }: ControllerState,
+  link: Link,
+  { transitions, linkState }: LinkChange & { readonly kind: 'move-mirrors' },
+  { wallMs }: OperationContext
+): Consequences {
+  const epochs: MetadataRecord[] = []
+  const states: MetadataRecord[] = []
+  for (const { from, topicId, state, problem, promotionPoints, lostMs } of transitions) {
+    const topic = image.topics.get(topicId)
+    const before = mirrorOf(image, topicId)
+    if (topic === undefined || before?.link !== link.name) {
+      const name = topic?.name ?? `with id ${topicId}`
+      return reject(ErrorCode.UNKNOWN_TOPIC_ID, `Topic ${name} is not a mirror of link ${link.name}`)
+    }
+    const isAllowed = isReadOnly(before) && from.includes(before.state)
+    if (!isAllowed && before.state === state) continue
+    if (!isAllowed) {
+      const message = `The state of mirror ${topic.name} has changed to ${before.state} in the meantime`
+      return reject(ErrorCode.INVALID_REQUEST, message)
+    }
+    const history = before.state === state ? {} : { sinceMs: wallMs, previousState: before.state }
+    const after: Mirror = { ...before, ...history, state, problem, promotionPoints, lostMs }
+    states.push(mirrorRecord(topicId, after))
+    if (state !== 'promoted' && state !== 'failed-over') continue
+    if (promotionPoints?.length !== topic.partitions.length) {
+      return reject(ErrorCode.INVALID_REQUEST, `Topic ${topic.name} has gained partitions in the meantime`)
+    }
+    for (const partition of topic.partitions)
+      epochs.push(withEpoch(partition, partition.leaderEpoch + PROMOTION_EPOCHS))
+  }
+  // If the records need more than one entry, no topic becomes writable before its epochs are raised.
+  return ok([...epochs, ...states, ...(linkState ? [linkRecord(link.name, { ...link, state: linkState })] : [])])
+}

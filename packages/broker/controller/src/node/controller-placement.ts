@@ -1,0 +1,111 @@
+import { BrokerId, type Clock, type Logger, rankOfRack, type Scheduler, type Timer } from '@gregor/base'
+import { type BrokerConfig, brokerValues } from '@gregor/config'
+import type { MetadataImage } from '@gregor/metadata'
+import type { FailureDetector } from '@gregor/rpc'
+import { isDraining } from '../core/draining.ts'
+import type { RaftDriver } from '../raft/raft-driver.ts'
+
+/** A better voter must be healthy at two consecutive checks, so that a node that keeps crashing is not chosen. */
+const CHECK_INTERVAL_MS = 5_000
+/** The pause between two transfers doubles up to this limit. The nodes may disagree because their files differ. */
+const PAUSE_MS_MAX = 600_000
+
+export interface ControllerPlacementOptions {
+  readonly nodeId: BrokerId
+  readonly config: BrokerConfig
+  readonly image: MetadataImage
+  readonly raft: Pick<RaftDriver, 'status' | 'handOver'>
+  /** Returns the rack that a quorum member has reported. A node that is only a controller has no registration. */
+  readonly reportedRack: (member: BrokerId) => string | undefined
+  readonly detector: Pick<FailureDetector, 'hasRespondedSince'>
+  readonly clock: Clock
+  readonly scheduler: Scheduler
+  readonly logger: Logger
+}
+
+/** Moves the active controller to the best site of the default `gregor.leader.racks` that has a healthy voter. */
+export class ControllerPlacement {
+  readonly #options: ControllerPlacementOptions
+  #isActive = false
+  #timer: Timer | undefined
+  #candidates: readonly number[] = []
+  #transfer = { atMs: -Infinity, pauseMs: 0 }
+  readonly #warnedOf = new Set<string>()
+
+  constructor(options: ControllerPlacementOptions) {
+    this.#options = options
+  }
+
+  setActive(isActive: boolean): void {
+    this.#isActive = isActive
+    this.#timer?.cancel()
+    this.#timer = undefined
+    this.#candidates = []
+    this.configChanged()
+  }
+
+  /** Starts the checks if they are needed. A cluster without a preference has no timer. */
+  configChanged(): void {
+    if (!this.#isActive || this.#timer !== undefined || this.#preferred().length === 0) return
+    const { clock, scheduler } = this.#options
+    const sinceMs = clock.monotonicMs()
+    const committed = this.#options.image.appliedIndex
+    this.#timer = scheduler.after(CHECK_INTERVAL_MS, () => {
+      this.#timer = undefined
+      this.#warnOfUnknownRacks()
+      this.#check(sinceMs + CHECK_INTERVAL_MS / 2, committed)
+      this.configChanged()
+    })
+  }
+
+  /** Lower is better. */
+  rank(member: number): number {
+    return rankOfRack(this.#preferred(), this.rackOf(BrokerId(member)))
+  }
+
+  rackOf(id: BrokerId): string | null | undefined {
+    const { nodeId, config, image, reportedRack } = this.#options
+    return id === nodeId ? config.values['broker.rack'] : (image.brokers.get(id)?.rack ?? reportedRack(id))
+  }
+
+  #preferred(): readonly string[] {
+    const { image, nodeId, config } = this.#options
+    return brokerValues(image, nodeId, config)['gregor.leader.racks']
+  }
+
+  /** A value in server.properties cannot be validated at the start, because the racks of the other nodes are unknown. */
+  #warnOfUnknownRacks(): void {
+    const { image, raft, logger } = this.#options
+    const nodes = [...image.brokers.keys(), ...(raft.status?.members ?? []).map(({ id }) => BrokerId(id))]
+    for (const entry of this.#preferred()) {
+      if (this.#warnedOf.has(entry) || nodes.some((id) => rankOfRack([entry], this.rackOf(id)) === 0)) continue
+      this.#warnedOf.add(entry)
+      logger.warn(
+        { rack: entry },
+        'gregor.leader.racks lists a site or rack that has no node, so that entry has no effect'
+      )
+    }
+  }
+
+  #check(respondedSinceMs: number, committed: number): void {
+    const { nodeId, image, raft, detector, clock, logger } = this.#options
+    const isHealthy = (id: BrokerId): boolean => {
+      const { fenced = false, inControlledShutdown = false } = image.brokers.get(id) ?? {}
+      return (
+        !fenced && !inControlledShutdown && !isDraining(image, id) && detector.hasRespondedSince(id, respondedSinceMs)
+      )
+    }
+    const better = (raft.status?.members ?? [])
+      .filter(({ id, learner, matchIndex }) => !learner && matchIndex >= committed && isHealthy(BrokerId(id)))
+      .flatMap(({ id }) => (this.rank(id) < this.rank(nodeId) ? id : []))
+    const steady = better.filter((id) => this.#candidates.includes(id))
+    this.#candidates = better
+    const [successor] = steady.sort((left, right) => this.rank(left) - this.rank(right))
+    const sinceMs = clock.monotonicMs() - this.#transfer.atMs
+    if (successor === undefined || sinceMs < this.#transfer.pauseMs) return
+    const pauseMs = sinceMs > 2 * PAUSE_MS_MAX ? CHECK_INTERVAL_MS : Math.min(2 * this.#transfer.pauseMs, PAUSE_MS_MAX)
+    this.#transfer = { atMs: clock.monotonicMs(), pauseMs }
+    logger.info({ controller: successor }, 'transferring the active controller to a better site of gregor.leader.racks')
+    raft.handOver((voter) => (voter === successor ? 0 : Infinity))
+  }
+}

@@ -1,0 +1,67 @@
+import {
+  type Acl,
+  AclOperation,
+  AclPatternType,
+  AclPermission,
+  AclResourceType,
+  wildcard,
+  wildcardPrincipal
+} from '../acls/acl.ts'
+import type { MetadataImage } from '../types.ts'
+import { ambiguousProducerIdsEnd, linkOf, mirrorOf } from './state.ts'
+import type { Link, Mirror } from './types.ts'
+
+/**
+ * Another cluster reaches this one only as a Kafka client. So that it can reverse a link, DescribeConfigs describes a
+ * topic's mirror and its link in these read-only JSON configs, but only to a client that asks for them by name.
+ */
+export const MIRROR_CONFIG = 'gregor.mirror'
+export const LINK_CONFIG = 'gregor.mirror.link'
+
+export interface MirrorDescription extends Mirror {
+  /** Undefined if the link has been deleted. */
+  readonly sourceClusterId: string | undefined
+  /** Whether a promotion has added a `fenceAcl` at the source. */
+  readonly isFenced: boolean
+  /** The cluster's `ambiguousProducerIdsEnd`. */
+  readonly producerIdsEnd?: number | undefined
+}
+
+export interface LinkDescription extends Pick<Link, 'topics' | 'excludedTopics' | 'groups' | 'copiesAcls'> {
+  readonly copiesSchemas: boolean
+}
+
+/** Returns the value of `MIRROR_CONFIG` or `LINK_CONFIG`, or undefined if the topic has no such config. */
+export function mirrorConfig(image: MetadataImage, topicName: string, key: string): string | undefined {
+  if (key !== MIRROR_CONFIG && key !== LINK_CONFIG) return undefined
+  const topic = image.topicByName(topicName)
+  const mirror = topic && mirrorOf(image, topic.id)
+  if (mirror === undefined) return undefined
+  const link = linkOf(image, mirror.link)
+  if (key === MIRROR_CONFIG) {
+    const isFenced = link?.fencedTopics?.includes(topicName) ?? false
+    const described = {
+      ...mirror,
+      problem: undefined,
+      sourceClusterId: link?.sourceClusterId,
+      isFenced,
+      producerIdsEnd: ambiguousProducerIdsEnd(image)
+    }
+    return JSON.stringify(described satisfies MirrorDescription)
+  }
+  if (link === undefined) return undefined
+  const { topics, excludedTopics, groups, copiesAcls, schemas } = link
+  const copiesSchemas = schemas === 'topic'
+  return JSON.stringify({ topics, excludedTopics, groups, copiesAcls, copiesSchemas } satisfies LinkDescription)
+}
+
+/** The ACL with which a promotion stops the source's producers. */
+export const fenceAcl = (topic: string): Acl => ({
+  resourceType: AclResourceType.topic,
+  resourceName: topic,
+  patternType: AclPatternType.literal,
+  principal: wildcardPrincipal,
+  host: wildcard,
+  operation: AclOperation.write,
+  permission: AclPermission.deny
+})

@@ -1,0 +1,5 @@
+export type * from './types.ts'
+export * from './state.ts'
+export * from './link-member.ts'
+export * from './descriptions.ts'
+export * from './recovery-points.ts'

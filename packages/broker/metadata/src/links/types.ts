@@ -1,0 +1,169 @@
+import type { TopicId } from '@gregor/base'
+import type { Acl } from '../acls/acl.ts'
+
+/** A link copies topics from another cluster, which is called the source. Links are stored as JSON. */
+export interface Link {
+  readonly name: string
+  /** The source's addresses, as `host:port`. */
+  readonly bootstrap: readonly string[]
+  /** The name of an entry in `gregor.link.clients`. Passwords stay in that file, and never enter the metadata. */
+  readonly client?: string | undefined
+  /** The link stops if another cluster responds at the source's addresses. */
+  readonly sourceClusterId: string
+  /** A link has `ended` once all of its topics were promoted or failed over together. It then adds no mirrors. */
+  readonly state: 'running' | 'paused' | 'ended'
+  /** Topic names, in which `*` matches any text. */
+  readonly topics: readonly string[]
+  readonly excludedTopics: readonly string[]
+  /** The groups whose offsets are copied, in the same notation. */
+  readonly groups: readonly string[]
+  readonly copiesAcls: boolean
+  /** Whether to mirror `_schemas`, poll a registry, or copy no schemas. */
+  readonly schemas: 'topic' | { readonly registryUrl: string } | 'none'
+  /** If true, a mirror has its own retention, and keeps records that the source has deleted. */
+  readonly keepsRecords: boolean
+  /** If true, writes to a mirror are passed to the source instead of being rejected. */
+  readonly forwardsWrites: boolean
+  /** The limit for each broker. */
+  readonly bytesPerSecond?: number | undefined
+  /** The share groups whose start offsets the link may set. A group is removed once it has had members here. */
+  readonly copiedShareGroups?: readonly string[] | undefined
+  /** The topics for which a promotion has added a `fenceAcl` at the source. The link does not copy these ACLs. */
+  readonly fencedTopics?: readonly string[] | undefined
+}
+
+/**
+ * - `copying`: the leaders fetch from the source, unless the link is paused.
+ * - `paused`: an operator has paused this topic.
+ * - `stopped`: copying cannot continue, for the reason in `problem`.
+ * - `promoting`: the leaders still fetch, and hold the writes that they would otherwise forward.
+ * - `closing`: the leaders append nothing, so that the end of each partition can be read.
+ * - `promoted`, `failed-over`: the topic accepts writes, like any other topic.
+ */
+export type MirrorState = 'copying' | 'paused' | 'stopped' | 'promoting' | 'closing' | 'promoted' | 'failed-over'
+
+/** Describes why a link or a mirror does not work, and what the operator should do. */
+export interface LinkProblem {
+  /** A stable name for programs, such as `source-unreachable`. */
+  readonly code: string
+  readonly message: string
+  readonly nextStep: string
+}
+
+/** The position at which a partition stopped being a mirror. */
+export interface PromotionPoint {
+  readonly offset: number
+  /** The leader epoch of the last copied batch, or -1 if there is none. */
+  readonly sourceEpoch: number
+  /** The end of the last copied batch, if the source has no batches from there to `offset`. */
+  readonly gapOffset?: number | undefined
+}
+
+/** A topic that a link copies, or has copied. */
+export interface Mirror {
+  readonly link: string
+  readonly topicId: TopicId
+  /** Whether `topicId` is also the source's id. A source before Kafka 2.8 has no topic ids. */
+  readonly hasSourceId: boolean
+  readonly state: MirrorState
+  /** Distinguishes a promotion from a failover in the state `closing`, and lets a failover be undone. */
+  readonly previousState?: MirrorState | undefined
+  /** How often the direction of copying has been reversed. The cluster with the higher count has the newer records. */
+  readonly reversals?: number | undefined
+  /** When the state last changed, by the controller's clock. */
+  readonly sinceMs: number
+  /** When a reverse turned this cluster's own topic into a mirror. */
+  readonly adoptedAtMs?: number | undefined
+  /** For an adopted topic, the promotion points of the cluster that took it over. */
+  readonly takeoverPoints?: readonly PromotionPoint[] | undefined
+  /** For an adopted topic, when that cluster took it over. */
+  readonly takeoverAtMs?: number | undefined
+  /** For an adopted topic, the `ambiguousProducerIdsEnd` of that cluster. It has never given out this cluster's higher ids. */
+  readonly sourceProducerIdsEnd?: number | undefined
+  readonly problem?: LinkProblem | undefined
+  /** One point for each partition that the topic had when it became writable. */
+  readonly promotionPoints?: readonly PromotionPoint[] | undefined
+  /** The recovery point at the time of a failover, if it was known. */
+  readonly lostMs?: number | undefined
+}
+
+/** An event that lost or removed records. It is stored, so that it is still reported after a restart. */
+export interface LinkIncident extends LinkProblem {
+  readonly topic: string
+  readonly partition?: number | undefined
+  readonly atMs: number
+}
+
+/** Everything that the source had committed in the topic's first `partitions` partitions at `atMs` is in the mirror. */
+export interface StoredRecoveryPoint {
+  readonly topicId: TopicId
+  readonly partitions: number
+  readonly atMs: number
+}
+
+export interface NewMirror extends Pick<
+  Mirror,
+  'reversals' | 'takeoverPoints' | 'takeoverAtMs' | 'sourceProducerIdsEnd'
+> {
+  readonly name: string
+  readonly sourceTopicId: TopicId | undefined
+  readonly partitions: number
+  /** The source's leader epoch of each partition. A failover may come before the leaders have reached the source. */
+  readonly sourceEpochs?: readonly number[] | undefined
+  /** The source's configs. The controller ignores those for which `isCopiedConfig` is false. */
+  readonly configs: Readonly<Record<string, string>>
+  /** Turns an existing topic with the source's topic id into a mirror. This is how a link is reversed. */
+  readonly adoptsTopic?: boolean | undefined
+}
+
+export interface MirrorTransition extends Pick<Mirror, 'topicId' | 'state' | 'problem' | 'promotionPoints' | 'lostMs'> {
+  /** The whole change is rejected if the mirror is in any other state. */
+  readonly from: readonly MirrorState[]
+}
+
+/** A request to the active controller. Each change is one metadata entry, so it takes effect entirely or not at all. */
+export type LinkChange =
+  /** Raises `gregor.version` to 4 if necessary. Repeating an identical request succeeds. */
+  | { readonly kind: 'create-link'; readonly link: Link }
+  /** Creates or replaces the link, adopts the topics, and removes the ACLs with which they were fenced. */
+  | {
+      readonly kind: 'reverse-link'
+      readonly link: Link
+      readonly topics: readonly NewMirror[]
+      readonly removedAcls: readonly Acl[]
+    }
+  | { readonly kind: 'update-link'; readonly name: string; readonly fields: Partial<Omit<Link, 'name'>> }
+  /** Rejected while any of the link's topics is read-only. Topics and ACLs are kept. */
+  | { readonly kind: 'delete-link'; readonly name: string }
+  | { readonly kind: 'add-mirror'; readonly link: string; readonly topic: NewMirror }
+  /** Adds partitions up to the given count, or replaces all copied configs. */
+  | {
+      readonly kind: 'update-mirror'
+      readonly topicId: TopicId
+      readonly partitions?: number | undefined
+      readonly configs?: NewMirror['configs'] | undefined
+    }
+  /** A transition to a writable state adds 1,000 to the leader epochs. */
+  | {
+      readonly kind: 'move-mirrors'
+      readonly link: string
+      readonly transitions: readonly MirrorTransition[]
+      readonly linkState?: Link['state'] | undefined
+    }
+  /** Raises each leader epoch to 100 more than `sourceEpoch`, or by one if it is already that high. */
+  | {
+      readonly kind: 'raise-epochs'
+      readonly partitions: readonly {
+        readonly topicId: TopicId
+        readonly partition: number
+        readonly sourceEpoch: number
+      }[]
+    }
+  /** Makes these the ACLs that the link owns. An ACL that the link did not create is never removed. */
+  | { readonly kind: 'copy-acls'; readonly link: string; readonly acls: readonly Acl[] }
+  /** Replaces an earlier incident with the same code, topic and partition. */
+  | { readonly kind: 'add-incident'; readonly link: string; readonly incident: LinkIncident }
+  /** Replaces all recovery points of the link. */
+  | { readonly kind: 'store-recovery-points'; readonly link: string; readonly points: readonly StoredRecoveryPoint[] }
+  | { readonly kind: 'forget-recovery-point'; readonly link: string; readonly topicId: TopicId }
+  | { readonly kind: 'clear-incidents'; readonly link: string }
