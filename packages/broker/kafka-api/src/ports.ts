@@ -13,7 +13,7 @@ import type {
 import type { GroupCoordinator, ShareStates, TransactionCoordinator } from '@gregor/coordinator'
 import type { MetadataDelta, MetadataImage } from '@gregor/metadata'
 import type { Api, RecordsFault } from '@gregor/protocol'
-import type { Replicas } from '@gregor/replication'
+import type { ForwardWrites, Replicas } from '@gregor/replication'
 
 /** The cluster metadata that this broker has applied so far. */
 export interface MetadataSource {
@@ -95,6 +95,7 @@ export interface TransactionVerifier {
  */
 export type GroupPort = Pick<
   GroupCoordinator,
+  | 'offsetLookups'
   | 'join'
   | 'sync'
   | 'heartbeat'
@@ -192,5 +193,6 @@ export interface BrokerPorts {
   readonly brokers: BrokerPort
   readonly logDirs: LogDirs
   readonly checkSchemas: CheckSchemas
+  readonly forwardWrites: ForwardWrites
   readonly controller: AdminForwarder & ProducerIdAllocator
 }

@@ -12,6 +12,8 @@ export const HIGH_WATERMARK_FILE = 'replication-offset-checkpoint'
 export const LOG_START_FILE = 'log-start-offset-checkpoint'
 export const CLEANER_OFFSET_FILE = 'cleaner-offset-checkpoint'
 export const LEADER_EPOCH_FILE = 'leader-epoch-checkpoint'
+/** A file in the directory of a log that is, or was, a mirror. */
+export const MIRROR_HISTORY_FILE = 'mirror-history'
 export const PARTITION_METADATA_FILE = 'partition.metadata'
 /** A file in a log's directory. It describes damage that was found while the log was open. */
 export const DAMAGE_FILE = 'damaged.txt'

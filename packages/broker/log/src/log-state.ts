@@ -6,6 +6,7 @@ import type { RecoveryBudget } from './flush/recovery-budget.ts'
 import type { IndexMemory } from './index/index-memory.ts'
 import type { LeaderEpochCache } from './leader-epoch-cache.ts'
 import { isTiered, type LogConfig } from './log-config.ts'
+import type { MirrorHistory } from './mirror/history.ts'
 import type { ProducerStateManager } from './producers/producer-state-manager.ts'
 import type { CacheBudget } from './read/cache-budget.ts'
 import type { TailCache } from './read/tail-cache.ts'
@@ -49,7 +50,7 @@ export interface ClosingSegment {
  * The in-memory state of a log. The append, flush, read, truncate and delete functions operate on this state.
  *
  * Invariants: there is always at least one segment, and the last one is active. Segments are in ascending order, with
- * gaps only where compaction left them. logStartOffset <= syncedOffset <= flushedOffset <= logEndOffset.
+ * gaps only where compaction or a link left them. logStartOffset <= syncedOffset <= flushedOffset <= logEndOffset.
  */
 export interface LogState {
   readonly identity: LogIdentity
@@ -68,6 +69,8 @@ export interface LogState {
   /** Empty segments that were replaced. The next flush starts by removing their files. */
   readonly obsolete: Segment[]
   readonly epochs: LeaderEpochCache
+  /** Undefined if the log has never been a mirror. */
+  mirrorHistory: MirrorHistory | undefined
   producers: ProducerStateManager
   readonly tail: TailCache
   logStartOffset: Offset

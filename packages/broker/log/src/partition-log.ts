@@ -9,7 +9,7 @@ import {
   type Result
 } from '@gregor/base'
 import { BATCH_HEADER_BYTES, ErrorCode, MAGIC_V2, magicOf, readBatchHeader } from '@gregor/protocol'
-import { appendAsFollower, appendAsLeader } from './append/append-batches.ts'
+import { appendAsFollower, appendAsLeader, appendUnchanged } from './append/append-batches.ts'
 import type { EpochStart } from './checkpoint.ts'
 import { type CompactedLog, LogCompaction } from './compact/log-compaction.ts'
 import { CorruptLogError, type LogDirOfflineError, LogUnusableError, OffsetOutOfRangeError } from './errors.ts'
@@ -33,6 +33,10 @@ import {
   startAtFiles,
   withStableFiles
 } from './log-state.ts'
+import { appendCopied } from './mirror/append-copied.ts'
+import { forgetAmbiguousProducers } from './mirror/forget-producers.ts'
+import { saveMirrorHistory } from './mirror/history-file.ts'
+import { lossOffsetOf, NO_MIRROR_HISTORY } from './mirror/history.ts'
 import { LogCopy } from './move/copy-log.ts'
 import { firstGap } from './offset-gaps.ts'
 import { abortedBetween, cachedAborted } from './producers/aborted-transactions.ts'
@@ -56,6 +60,7 @@ import type {
   LogIdentity,
   LogProgress,
   LogRead,
+  MirroredLog,
   PartitionLog,
   ProducerTransaction,
   ReadOptions,
@@ -195,13 +200,18 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   }
 
   get mayHaveGaps(): boolean {
+    return this.#mayBeCompacted || this.#state.mirrorHistory !== undefined
+  }
+
+  get #mayBeCompacted(): boolean {
     return this.#compaction !== undefined || isCompacted(this.#state.config)
   }
 
   appendAsFollower(records: Buffer, gapsFrom?: number): Result<{ readonly nextOffset: Offset }, AppendRefusal> {
     const before = this.#state.logEndOffset
     const allowsGaps = gapsFrom === undefined ? this.mayHaveGaps : gapsFrom <= before
-    if (allowsGaps && !this.#hasSavedGaps && firstGap(records, before) !== undefined) {
+    const expectsGaps = this.#hasSavedGaps || this.#state.mirrorHistory !== undefined
+    if (allowsGaps && !expectsGaps && firstGap(records, before) !== undefined) {
       // If the save fails, the log dir goes offline and reports the error.
       this.#saveGaps().catch(() => undefined)
       if (!isCompacted(this.#state.config)) {
@@ -274,7 +284,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     if (cached !== undefined && options.withAborted !== true) return cached
     try {
       // Compaction could replace the file while a slice of it is still waiting to be sent.
-      const allowed = this.mayHaveGaps ? { ...options, allowsSlice: false } : options
+      const allowed = this.#mayBeCompacted ? { ...options, allowsSlice: false } : options
       const read = cached ?? (await readFiles(this.#state, this.#services, from, allowed))
       if (options.withAborted !== true) return read
       return { ...read, aborted: await abortedBetween(this.#state, this.#services, from, read.nextOffset) }
@@ -354,7 +364,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
 
   postpone(records: Buffer): void {
     if (records.length < BATCH_HEADER_BYTES || magicOf(records) !== MAGIC_V2) return
-    this.#state.producers.postpone(producedBatch(readBatchHeader(records)))
+    this.#state.producers.postpone(producedBatch(readBatchHeader(records)), lossOffsetOf(this.#state.mirrorHistory))
   }
 
   setHighWatermark(offset: Offset): void {
@@ -408,6 +418,31 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
       prefixAt: (offset) => this.#whenWritten(() => prefixAt(state, services, offset)),
       restartAfter: (prefix, logStartOffset) =>
         this.#empty(logStartOffset, () => restartAfter(state, services, { prefix, logStartOffset, saveCheckpoints }))
+    }
+  }
+
+  /** Like `tier`, the object is created on each access. */
+  get mirror(): MirroredLog {
+    const [state, services] = [this.#state, this.#services]
+    const flushAfter = <Outcome>(append: () => Outcome): Outcome => {
+      const { logEndOffset } = state
+      const outcome = append()
+      if (state.logEndOffset > logEndOffset) this.scheduleFlush()
+      return outcome
+    }
+    return {
+      history: state.mirrorHistory ?? NO_MIRROR_HISTORY,
+      epochs: state.epochs.entries,
+      saveHistory: async (history) => {
+        await this.#files.repeatedly(() => saveMirrorHistory(state, services, history))
+        if (state.failure !== undefined) throw state.failure
+        forgetAmbiguousProducers(state.producers, history, state.logEndOffset, state.logEndOffset)
+      },
+      append: (records, leaderEpoch) => flushAfter(() => appendCopied(state, services, records, leaderEpoch)),
+      appendFinal: (batches) => {
+        const appended = flushAfter(() => appendUnchanged(state, services, batches, true))
+        if (!appended.ok) throw new Error(appended.error.message)
+      }
     }
   }
 

@@ -12,7 +12,9 @@ import type {
 } from '@gregor/base'
 import type { BrokerConfigValues } from '@gregor/config'
 import type { BatchRules, RecordError } from '@gregor/protocol'
+import type { EpochStart } from './checkpoint.ts'
 import type { LogConfig } from './log-config.ts'
+import type { MirrorHistory } from './mirror/history.ts'
 import type { AbortedTransaction } from './producers/aborted-transaction.ts'
 import type { TieredLog } from './tier/types.ts'
 
@@ -144,6 +146,7 @@ export interface PartitionLog {
   /** All records from `logStartOffset` up to this offset are in tiered storage. -1 if unknown or not tiered. */
   readonly tierEndOffset: Offset
   readonly tier: TieredLog
+  readonly mirror: MirroredLog
   /** The start offset that would survive a crash. It lags `logStartOffset` until the checkpoint is written. */
   readonly savedStartOffset: Offset
   readonly logEndOffset: Offset
@@ -172,7 +175,7 @@ export interface PartitionLog {
    */
   appendAsLeader(records: Buffer, options: LeaderAppendOptions): Result<AppendedBatch, AppendRefusal>
 
-  /** Whether offsets may be missing because the log is or was compacted, or was replicated from a compacted log. */
+  /** Whether offsets may be missing because the log is or was compacted or mirrored, or was replicated from such a log. */
   readonly mayHaveGaps: boolean
 
   /**
@@ -249,6 +252,22 @@ export interface PartitionLog {
   onProgress(listener: (log: PartitionLog, progress: LogProgress) => void): void
   /** Applies retention once. Resolves with the number of bytes removed. */
   applyRetention(): Promise<number>
+}
+
+/** The operations on the log of a partition that is, or was, copied from another cluster. */
+export interface MirroredLog {
+  readonly history: MirrorHistory
+  /** The leader epochs of the batches. */
+  readonly epochs: readonly EpochStart[]
+  /** Resolves when the history is durable. From then on, the log may have offset gaps. */
+  saveHistory(history: MirrorHistory): Promise<void>
+  /**
+   * Appends the source's batches with their offsets, gaps and epochs. Their CRCs are checked, but their sizes,
+   * timestamps and sequences are not. Their epochs must be below `leaderEpoch`.
+   */
+  append(records: Buffer, leaderEpoch: LeaderEpoch): Result<{ readonly nextOffset: Offset }, AppendRefusal>
+  /** Appends the few small batches that complete a promotion, even if the disk is low on space. Throws on failure. */
+  appendFinal(batches: Buffer): void
 }
 
 /** The compaction settings that can change at runtime. */

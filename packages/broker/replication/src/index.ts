@@ -13,3 +13,5 @@ export type {
 export { ReplicaManager, type ReplicaManagerOptions } from './replica-manager.ts'
 export type { ColdRecords, ColdRecordsOf, TierRemainsOf } from './requests/cold-records.ts'
 export { NotLeaderError } from './requests/scan.ts'
+export type * from './mirror-types.ts'
+export { OPEN_EPOCH_END } from './mirror/consumers.ts'

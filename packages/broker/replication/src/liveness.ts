@@ -9,7 +9,7 @@ export interface LivenessOptions {
   readonly clock: Clock
   readonly scheduler: Scheduler
   readonly heartbeatMs: number
-  /** How long a peer may be silent. A peer that is known to be slow gets more time. */
+  /** How long a peer may be silent. A peer that is known to be slow or far away gets more time. */
   readonly timeoutMs: number
   readonly sendHeartbeat: () => void
   readonly onSilence: (silentMs: number) => void
@@ -67,7 +67,7 @@ export class Liveness {
 
   #isSilent(nowMs: number): boolean {
     const { peer, detector, timeoutMs } = this.#options
-    return nowMs - this.#heardMs > timeoutMs * detector.slowness(peer, nowMs)
+    return nowMs - this.#heardMs > detector.timeoutMs(peer, timeoutMs, nowMs)
   }
 
   #giveUpIfSilent(): void {

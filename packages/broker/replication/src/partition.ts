@@ -8,11 +8,13 @@ import {
   type LeaderEpoch,
   type PartitionIndex,
   type Result,
-  type TopicId
+  type TopicId,
+  siteRuleOf,
+  staying
 } from '@gregor/base'
 import type { IsrMember } from '@gregor/controller'
 import type { AppendedBatch, AppendRefusal, LogConfig, LogIdentity, LogProgress, PartitionLog } from '@gregor/log'
-import { smallerFactor } from '@gregor/metadata'
+import { type Mirror, smallerFactor } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import type { ReplicationContext } from './context.ts'
 import type { IsrProposal } from './core/isr-state.ts'
@@ -27,6 +29,7 @@ import { IsrUpdate } from './isr/isr-update.ts'
 import { isolationOf, lostAmong } from './isr/lost-followers.ts'
 import { StepDown } from './isr/step-down.ts'
 import type { TopicMeters } from './metrics/replication-metrics.ts'
+import { writeRefusal } from './mirror/read-only.ts'
 import type { AppendEntry, AppendRequest, Isolation, LeadershipEvent } from './types.ts'
 
 /** A session that pushes one partition's records to a single follower. This broker is the partition's leader. */
@@ -38,6 +41,8 @@ export interface FollowerSession {
   wakeForHighWatermark(): void
   /** Called when the leadership term of this session has ended. */
   end(): void
+  /** Ends the session, and makes the follower send a new follow request. */
+  restart(): void
 }
 
 /** Copies partitions from their leaders to this broker. */
@@ -91,6 +96,10 @@ export class Partition {
   settings: LogConfig
   /** The current metadata. The partition's role is updated to match it as soon as the log is no longer busy. */
   metadata: PartitionMetadata
+  /** Defined while only a link may append to the partition. */
+  mirror: Mirror | undefined
+  /** True while the leader of a mirror removes records from its log, or completes a promotion. */
+  isRewriting = false
   log: PartitionLog | undefined
   /** An operation that needs exclusive access to the log, such as opening or truncating it. */
   busy: Promise<void> | undefined
@@ -184,7 +193,9 @@ export class Partition {
     const { context, isrChecks, onLeadership } = this.#ports
     const { metadata, openLog: log } = this
     const leader = this.state.becomeLeader(this.#leadership(), this.#position())
-    log.startEpoch(metadata.leaderEpoch)
+    this.#updateSiteRule()
+    // The epochs in a mirror's log are those of its source.
+    if (this.mirror === undefined) log.startEpoch(metadata.leaderEpoch)
     const { leaderEpoch, epochStartOffset } = leader
     const fields = { partition: this.name, leaderEpoch, isr: metadata.isr, startOffset: epochStartOffset }
     context.logger.debug({ ...fields, highWatermark: log.highWatermark }, 'Leading')
@@ -252,6 +263,7 @@ export class Partition {
   append({ request, entry, preparedFor }: LeaderAppend): Result<AppendedBatch, AppendRefusal> {
     const { leader, openLog: log } = this
     if (leader === undefined) invariant(false, 'only a leader can append', { partition: this.name })
+    if (this.mirror !== undefined || this.isRewriting) return err(writeRefusal(this.identity.topic, this.mirror))
     if (this.#hasAbsentFollowers(leader)) this.#ports.isrChecks.checkSoon(this)
     const lacking = request.acks === -1 ? this.explainMinIsr() : undefined
     if (lacking !== undefined) return err({ code: ErrorCode.NOT_ENOUGH_REPLICAS, message: lacking })
@@ -266,11 +278,34 @@ export class Partition {
     // Hand over leadership only if no follower is lagging, so that the next leader also has all acks=1 records.
     if (!appended.ok && log.room !== 'enough' && !this.hasLaggingFollowers) this.#handOver()
     if (!appended.ok || appended.value.duplicate) return appended
-    this.appendedBytes += entry.records.length
+    this.#replicate(leader, entry.records.length)
+    return appended
+  }
+
+  /** Appends batches from the source of a mirror. Some of them may have been appended even if this method fails. */
+  appendCopied(records: Buffer): Result<{ readonly nextOffset: Offset }, AppendRefusal> {
+    const { leader, openLog: log } = this
+    invariant(leader !== undefined, 'only a leader can append', { partition: this.name })
+    const position = this.#position()
+    leader.beforeAppend(position)
+    const appended = log.mirror.append(records, leader.leaderEpoch)
+    if (log.logEndOffset > position.logEndOffset) this.#replicate(leader, records.length)
+    this.watchAbsentFollowers()
+    return appended
+  }
+
+  #replicate(leader: LeaderState, bytes: number): void {
+    this.appendedBytes += bytes
     for (const session of this.sessions.values()) session.wake()
     if (leader.replicas.length > 1) this.#ports.isrChecks.watchLaggingFollowers(this)
     if (!this.settings['flush.before.ack']) this.#durableMoved()
-    return appended
+  }
+
+  /** Called when the leader's log has changed in another way than by an append. */
+  leaderLogChanged(): void {
+    if (this.hasLaggingFollowers) this.#ports.isrChecks.watchLaggingFollowers(this)
+    this.advanceHighWatermark()
+    this.watchAbsentFollowers()
   }
 
   /** Appends pushed records and adopts the leader's high watermark. The logs must be known to match. (B12, P11) */
@@ -343,10 +378,24 @@ export class Partition {
     return this.busy
   }
 
+  /** Call `minimumChanged` afterward, once the role and the ISR are as current as the settings. */
   reconfigure(settings: LogConfig): void {
     this.settings = settings
     this.log?.setConfig(settings)
+  }
+
+  /** Called when `min.insync.replicas`, `min.insync.racks` or the rack of a replica may have changed. */
+  minimumChanged(): void {
+    this.#updateSiteRule()
     this.advanceHighWatermark()
+  }
+
+  #updateSiteRule(): void {
+    const { leader, settings, metadata } = this
+    if (leader === undefined) return
+    const { image } = this.#ports.context
+    const placement = image.reassignment(this.topicId, this.index) ?? staying(metadata.replicas)
+    leader.sites = siteRuleOf(image, settings['min.insync.racks'], placement)
   }
 
   #logProgressed(log: PartitionLog, progress: LogProgress): void {
@@ -510,6 +559,7 @@ export class Partition {
     invariant(leader !== undefined, 'only a leader tracks the ISR', { partition: this.name })
     const from = leader.isr.current
     leader.applyMetadata(this.#leadership(), this.#position())
+    this.#updateSiteRule()
     // The active controller already logs this change for operators.
     const fields = { partition: this.name, from, to: metadata.isr }
     this.#ports.context.logger.debug(fields, 'The controller changed the replicas or the ISR')

@@ -25,6 +25,8 @@ import { MetadataApplier } from './lifecycle/metadata-applier.ts'
 import { PartitionLifecycle } from './lifecycle/partition-lifecycle.ts'
 import { keepGauges } from './metrics/replica-gauges.ts'
 import { createMeters } from './metrics/replication-metrics.ts'
+import type { MirrorLogs } from './mirror-types.ts'
+import { mirrorLogsOf } from './mirror/mirror-log.ts'
 import type {
   ControllerContact,
   IsrAuthority,
@@ -79,7 +81,7 @@ export interface ReplicaManagerOptions {
 }
 
 /** Manages all partitions of one broker. It applies the roles from the metadata and serves requests. */
-export class ReplicaManager implements Replicas {
+export class ReplicaManager implements Replicas, MirrorLogs {
   readonly #isolation: IsolationWatch
   readonly #partitions: HostedPartitions
   readonly #alterPartition: AlterPartitionManager
@@ -98,6 +100,7 @@ export class ReplicaManager implements Replicas {
   readonly listOffset: Replicas['listOffset']
   readonly endOffsetForEpoch: Replicas['endOffsetForEpoch']
   readonly ledLog: Replicas['ledLog']
+  readonly mirrorLog: MirrorLogs['mirrorLog']
   readonly activeProducers: Replicas['activeProducers']
   readonly transactionOf: Replicas['transactionOf']
   readonly deleteRecords: Replicas['deleteRecords']
@@ -153,6 +156,7 @@ export class ReplicaManager implements Replicas {
     this.listOffset = queries.listOffset
     this.endOffsetForEpoch = queries.endOffsetForEpoch
     this.ledLog = queries.ledLog
+    this.mirrorLog = mirrorLogsOf(context, partitions)
     this.activeProducers = queries.activeProducers
     this.transactionOf = queries.transactionOf
     this.deleteRecords = new RecordDeleter({ context, partitions, timeouts: timeouts.deleteRecords }).deleteRecords

@@ -86,6 +86,8 @@ export interface FetchMemory {
 export interface FollowerReads {
   /** Whether a broker is in the consumer's rack and reachable by the consumer. */
   readonly isNear: (broker: BrokerId) => boolean
+  /** Selects the fallback if no near follower can serve the read. Omitted if the leader is in the consumer's site. */
+  readonly isInSite?: (broker: BrokerId) => boolean
 }
 
 export interface FetchRequest {
@@ -197,9 +199,12 @@ export interface Replicas {
   /**
    * Deletes the records below an offset. Must be called on the leader. Resolves when all live replicas have deleted the
    * records, or with REQUEST_TIMED_OUT if that takes too long. After a timeout, the records are gone from this broker,
-   * and the other replicas will delete them eventually.
+   * and the other replicas will delete them eventually. A read-only mirror rejects the call unless `isRetention` is set.
    */
-  deleteRecords(entry: DeleteRecordsEntry, options: { readonly timeoutMs: number }): Promise<DeleteRecordsOutcome>
+  deleteRecords(
+    entry: DeleteRecordsEntry,
+    options: { readonly timeoutMs: number; readonly isRetention?: boolean }
+  ): Promise<DeleteRecordsOutcome>
   /** Returns the log of a partition that this broker leads, or an error code. */
   ledLog(topicId: TopicId, partition: PartitionIndex): Result<LedLog, number>
   /** Returns the producers that are known to the local log. Works on both leaders and followers. */

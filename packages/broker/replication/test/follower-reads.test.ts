@@ -43,6 +43,15 @@ describe("a leader's preferred read replica", () => {
     expect(preferred(cluster, 2, 3)).toBe(3)
   })
 
+  test("falls back from the consumer's zone to its site", async () => {
+    const cluster = await withRecords(['a'])
+    const inSite = (zone: number): number | undefined => {
+      const followerReads: FollowerReads = { isNear: (id) => id === zone, isInSite: (id) => id > 1 }
+      return cluster.fetch(1, 0, { followerReads }).outcome?.preferredReplica
+    }
+    expect([inSite(3), inSite(9)]).toEqual([3, 2])
+  })
+
   test('is not set if there is no nearby follower, or if the consumer does not use follower fetching', async () => {
     const cluster = await withRecords(['a'])
     for (const who of [anywhere, near(1), near(9), {}]) {

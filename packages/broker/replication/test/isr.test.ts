@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { BrokerId, type Logger, silentLogger } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
-import { SimCluster, topicId, valuesIn } from './support/sim-cluster.ts'
+import { SimCluster, topic, topicId, valuesIn } from './support/sim-cluster.ts'
 
 /** Appends with acks=1 until a stuck follower has left the ISR. */
 async function dropByLag(cluster: SimCluster, id: number): Promise<void> {
@@ -206,6 +206,19 @@ test('B21: a restarted replica cannot use the progress of its previous incarnati
   expect(valuesIn(cluster.fetch(1, 0).outcome!.records)).toEqual(['0:x'])
 })
 
+test('a follower that registers again without a restart rejoins the ISR (simulator seed 1883)', async () => {
+  const cluster = await SimCluster.start({ minIsr: 1 })
+  cluster.append(1, ['a'])
+  await cluster.settle()
+  cluster.node(3).registered(cluster.controller.register(BrokerId(3)))
+  await cluster.settle()
+  expect(cluster.image.isr).toEqual([1, 2])
+  cluster.controller.unfence(BrokerId(3))
+  await cluster.settle()
+  await cluster.advance(500)
+  expect(cluster.image.isr).toEqual([1, 2, 3])
+})
+
 test('a queued change is not lost when an older change is decided in the meantime (simulator seed 7172)', async () => {
   const cluster = await SimCluster.start({ minIsr: 1 })
   const { controller } = cluster
@@ -234,4 +247,41 @@ test('a queued change is not lost when an older change is decided in the meantim
   await cluster.settle()
   await cluster.advance(1000)
   expect(new Set(cluster.image.isr)).toEqual(new Set([1, 2, 3]))
+})
+
+describe('a leader that learns late of a higher minimum commits nothing that an eligible replica lacks', () => {
+  /** The controller requires two replicas and the leader only one. A write waits for broker 2. */
+  async function withOutdatedMinimum() {
+    const cluster = await SimCluster.start({ brokers: 2, minIsr: 2 })
+    cluster.setSettings(topic, { 'min.insync.replicas': 1 })
+    await cluster.settle()
+    cluster.outdated.add(1)
+    cluster.setSettings(topic, { 'min.insync.replicas': 2 })
+    cluster.stickDisk(2)
+    cluster.append(1, ['x'])
+    await cluster.settle()
+    return cluster
+  }
+
+  test('if the response to its ISR change arrives before the metadata', async () => {
+    const cluster = await withOutdatedMinimum()
+    await cluster.advance(16_000)
+    expect(cluster.image).toMatchObject({ isr: [1], elr: [2] })
+    expect(cluster.log(1).highWatermark).toBe(0)
+    cluster.outdated.clear()
+    cluster.freeDisk(2)
+    await cluster.settle()
+    expect(cluster.image.isr).toEqual([1, 2])
+    expect(cluster.log(1).highWatermark).toBe(1)
+  })
+
+  test('if the minimum and the smaller ISR arrive together, as they do in a snapshot', async () => {
+    const cluster = await withOutdatedMinimum()
+    const { controller } = cluster
+    controller.fence(BrokerId(2))
+    cluster.node(1).applyMetadata(controller.log.length, controller.log.slice(-2).flat())
+    await cluster.settle()
+    expect(cluster.image).toMatchObject({ isr: [1], elr: [2] })
+    expect(cluster.log(1).highWatermark).toBe(0)
+  })
 })

@@ -248,6 +248,7 @@ test('metrics use the names that Kafka dashboards expect', async () => {
   // All brokers of this cluster write to the same registry. Each broker only reports the partitions that it leads.
   scrape()
   expect(values.get('gregor_replication_follower_lag_records 3')).toBe(3)
+  expect(values.get('gregor_replication_follower_existing_lag_records 3')).toBe(3)
   expect(values.get('gregor_replication_follower_lag_records 2')).toBe(0)
   expect(values.get('gregor_replication_stream_window_bytes 3')).toBeGreaterThan(0)
   cluster.freeDisk(3)

@@ -21,6 +21,7 @@ const fromFollower = fc.record({
       lastEpoch: int32,
       logStartOffset: position,
       flushedOffset: position,
+      mirrorTerm: fc.constantFrom(0, 0, 0, 1),
       acknowledgesLogStart: fc.boolean(),
       lacksRoom: fc.boolean()
     }),
@@ -117,6 +118,7 @@ test('a follower keeps replicating its other partitions no matter what the leade
         cluster.link(2, 1).follower.inbox.push({
           push: [{ ...each, handle: 1 } as Push],
           heartbeat: false,
+          roundTripMicros: 0,
           sentMicros: 0,
           isCutOff: false
         })

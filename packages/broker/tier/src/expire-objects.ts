@@ -94,6 +94,9 @@ function falseIfFull(error: unknown): false {
 /** Returns whether all live replicas have the new log start offset. */
 async function raiseStart({ services, log, signal }: Expiring, offset: Offset): Promise<boolean> {
   signal.throwIfAborted()
-  const { errorCode } = await services.ports.deleteRecords({ ...log.identity, offset }, { timeoutMs: START_TIMEOUT_MS })
+  const { errorCode } = await services.ports.deleteRecords(
+    { ...log.identity, offset },
+    { timeoutMs: START_TIMEOUT_MS, isRetention: true }
+  )
   return errorCode === ErrorCode.NONE
 }

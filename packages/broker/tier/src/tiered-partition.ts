@@ -166,6 +166,8 @@ export class TieredPartition {
     if (this.#isOver) return false
     await this.#checkSegments()
     if (log.logEndOffset === 0) return false
+    // A mirror that was emptied has no epochs yet by which to recognize the objects that were cut.
+    if (log.lastEpoch < 0 && log.mirror.history.isCopying && log.localStartOffset === log.logStartOffset) return false
     const nowMs = this.#services.ports.clock.monotonicMs()
     const hasGap = (): boolean => catalog.endOffset < log.localStartOffset
     if (!catalog.isListed || hasGap() || this.#listAgainMs.some((atMs) => atMs <= nowMs)) {

@@ -8,7 +8,7 @@ import {
   type ProduceRequest,
   type ProduceResponseInput
 } from '@gregor/protocol/messages/produce'
-import type { AppendEntry, AppendOutcome, Replicas } from '@gregor/replication'
+import type { AppendEntry, AppendOutcome, ForwardWrites, Replicas } from '@gregor/replication'
 import { hintedEndpoints } from '../metadata/endpoints.ts'
 import type { CheckSchemas, MetadataSource } from '../ports.ts'
 import { produceFault, type ProduceFault } from '../produce/produce-checks.ts'
@@ -21,6 +21,7 @@ import { abortableCode } from '../transactions/error-codes.ts'
 import { AppendOrder } from '../produce/append-order.ts'
 import {
   alsoRefusing,
+  refusedOutcome,
   type TransactionalEntry,
   transactionOfBatch,
   unverified,
@@ -35,6 +36,7 @@ interface Ports {
   readonly replicas: Replicas
   readonly topicGuards: TopicGuards
   readonly checkSchemas: CheckSchemas
+  readonly forwardWrites: ForwardWrites
   readonly verification: VerificationPorts
   readonly settings: () => Pick<BrokerConfigValues, 'transaction.partition.verification.enable'>
 }
@@ -67,6 +69,8 @@ const HINTS_VERSION = 10
  * - A topic with gregor.protected accepts records only from super users.
  * - If a topic requires registered schemas, the schema registry checks the id in each record first. Later requests on
  *   the connection wait for the result.
+ * - If the topic is a mirror whose link forwards writes, the batch goes to the link's source, and the producer gets the
+ *   source's response. During a promotion the request waits, and so do later requests on the connection.
  * - Before the first batch of a transaction in a partition, the leader verifies it with the transaction coordinator,
  *   and later requests on the connection wait for the result. While the transaction is open in the partition, no
  *   further verification is needed (KIP-890).
@@ -128,6 +132,8 @@ interface Plan {
   readonly entries: readonly AppendEntry[]
   readonly transactional: readonly TransactionalEntry[]
   readonly demanding: readonly SchemaEntry[]
+  /** The indexes of the entries for mirrors whose link forwards writes. */
+  readonly forwarded: readonly number[]
 }
 
 function produce(
@@ -142,32 +148,65 @@ function produce(
     return respond(ports.metadata.image, { plan, outcomes, context })
   }
   if (plan.entries.length === 0 || !isAcks(acks)) return finish([])
-  const append = (verified: VerifiedEntries): Promise<ProduceResponseInput | undefined> =>
+  const append = (verified: Routed): Promise<ProduceResponseInput | undefined> =>
     new Promise((resolve, reject) => {
-      if (verified.entries.length === 0) return resolve(finish(withRefused([], verified)))
-      ports.replicas.append({ acks, timeoutMs, origin: 'client', entries: verified.entries }, (outcomes) => {
+      const done = (appended: readonly AppendOutcome[]): void => {
         try {
-          resolve(finish(withRefused(outcomes, verified)))
+          const outcomes = withRefused(appended, verified)
+          const { forwards } = verified
+          if (forwards === undefined) return resolve(finish(outcomes))
+          resolve(Promise.all(outcomes.map(async (outcome, entry) => forwards.get(entry) ?? outcome)).then(finish))
         } catch (error) {
           reject(error)
         }
-      })
+      }
+      if (verified.entries.length === 0) return done([])
+      ports.replicas.append({ acks, timeoutMs, origin: 'client', entries: verified.entries }, done)
     })
-  const check = plan.demanding.length === 0 ? verify : verifyWithSchemas
-  const verified = order.next(context.connection, () => check(ports, plan, { request, version: context.apiVersion }))
+  const check = plan.demanding.length === 0 && plan.forwarded.length === 0 ? verify : verifyGuarded
+  const { connection, apiVersion: version } = context
+  const verified = order.next<Routed>(connection, () => check(ports, plan, { request, version, connection }))
   return verified instanceof Promise ? verified.then(append) : append(verified)
+}
+
+/** A forwarded entry counts as refused here, and has its real outcome in `forwards`. */
+interface Routed extends VerifiedEntries {
+  readonly forwards?: ReadonlyMap<number, Promise<AppendOutcome>>
 }
 
 interface ProduceCall {
   readonly request: ProduceRequest
   readonly version: number
+  readonly connection: RequestContext['connection']
 }
 
-/** Validates schemas first, because a batch must be appended as soon as the transaction coordinator has verified it. */
-async function verifyWithSchemas(ports: Ports, plan: Plan, requested: ProduceCall): Promise<VerifiedEntries> {
-  const refused = await checkSchemaEntries(ports, plan.entries, plan.demanding)
+/** Asks the transaction coordinator last, because a batch must be appended as soon as the coordinator has verified it. */
+async function verifyGuarded(ports: Ports, plan: Plan, call: ProduceCall): Promise<Routed> {
+  const refused = new Map(await checkSchemaEntries(ports, plan.entries, plan.demanding))
+  const forwards = await forward(
+    ports,
+    plan.entries,
+    plan.forwarded.filter((entry) => !refused.has(entry)),
+    call
+  )
+  for (const entry of forwards.keys()) refused.set(entry, refusedOutcome(ErrorCode.POLICY_VIOLATION))
   const transactional = plan.transactional.filter(({ entry }) => !refused.has(entry))
-  return alsoRefusing(await verify(ports, { ...plan, transactional }, requested), refused)
+  const verified = alsoRefusing(await verify(ports, { ...plan, transactional }, call), refused)
+  return forwards.size === 0 ? verified : { ...verified, forwards }
+}
+
+async function forward(
+  ports: Ports,
+  entries: readonly AppendEntry[],
+  indexes: readonly number[],
+  { connection: client, request: { timeoutMs } }: ProduceCall
+): Promise<NonNullable<Routed['forwards']>> {
+  if (indexes.length === 0) return new Map()
+  const outcomes = await ports
+    .forwardWrites({ client, timeoutMs, entries: indexes.map((index) => entries[index]!) })
+    // The code of links cannot be loaded while the broker starts or stops. Producers retry on this error.
+    .catch(() => indexes.map(() => Promise.resolve(refusedOutcome(ErrorCode.NOT_LEADER_OR_FOLLOWER))))
+  return new Map(outcomes.flatMap((outcome, place) => (outcome === undefined ? [] : [[indexes[place]!, outcome]])))
 }
 
 function verify(
@@ -188,6 +227,7 @@ function planAppend(ports: Ports, request: ProduceRequest, { apiVersion: version
   const entries: AppendEntry[] = []
   const transactional: TransactionalEntry[] = []
   const demanding: SchemaEntry[] = []
+  const forwarded: number[] = []
   const { transactionalId } = request
   const whole = requestFault(request)
   const topics = request.topicData.map(({ name, topicId, partitionData }) => {
@@ -195,11 +235,22 @@ function planAppend(ports: Ports, request: ProduceRequest, { apiVersion: version
     const topic = findTopic(ports.metadata.image, reference)
     const guard = topic && ports.topicGuards.of(topic, connection.principal)
     const targets = partitionData.map((data) =>
-      targetOf(data, { topic, guard, reference, version, transactionalId, whole, entries, transactional, demanding })
+      targetOf(data, {
+        topic,
+        guard,
+        reference,
+        version,
+        transactionalId,
+        whole,
+        entries,
+        transactional,
+        demanding,
+        forwarded
+      })
     )
     return { name, topicId, targets }
   })
-  return { topics, entries, transactional, demanding }
+  return { topics, entries, transactional, demanding, forwarded }
 }
 
 /** Returns an error that applies to every partition of the request, if there is one. */
@@ -227,9 +278,11 @@ function targetOf(
     readonly entries: AppendEntry[]
     readonly transactional: TransactionalEntry[]
     readonly demanding: SchemaEntry[]
+    readonly forwarded: number[]
   }
 ): Target {
-  const { topic, guard, reference, version, transactionalId, whole, entries, transactional, demanding } = options
+  const { topic, guard, reference, version, transactionalId, whole, entries, transactional, demanding, forwarded } =
+    options
   const refused = (fault: ProduceFault): Target => ({ index, topicName: topic?.name, fault, entry: -1 })
   if (whole !== undefined) return refused(whole)
   if (topic === undefined || guard === undefined) return refused(faultOf(unknownTopicCode(reference)))
@@ -246,6 +299,7 @@ function targetOf(
   if (fault !== undefined || records === null) return refused(fault ?? faultOf(ErrorCode.INVALID_RECORD))
   entries.push({ topicId: topic.id, partition, records })
   if (guard.schemaRules.length > 0) demanding.push({ entry: entries.length - 1, rules: guard.schemaRules })
+  if (guard.isForwarded) forwarded.push(entries.length - 1)
   const transaction = transactionalId === null ? undefined : transactionOfBatch(records)
   if (transaction !== undefined) {
     transactional.push({ entry: entries.length - 1, topic: topic.name, partition, ...transaction })

@@ -1,6 +1,8 @@
 import {
+  type BrokerId,
   LeaderEpoch,
   Offset,
+  siteOfRack,
   type Clock,
   type PartitionIndex,
   type Random,
@@ -71,7 +73,7 @@ const EPOCHS_VERSION = 12
  *   rejected, so that no client can pose as an in-sync replica (CVE-2018-1288).
  * - Replica id -2 is used by kafka-replica-verification. Every replica serves it from its own log.
  * - A read_committed response lists the aborted transactions that overlap its records; the client drops those records.
- * - With replica.selector.class, the leader returns an in-sync replica in the client's rack instead of records, and
+ * - With replica.selector.class, the leader returns an in-sync replica in the client's rack or site, and
  *   followers serve reads up to their own high watermark (KIP-392). A follower never redirects to another replica. If
  *   it cannot serve a read, it sends the client back to the leader with NOT_LEADER_OR_FOLLOWER.
  *
@@ -200,7 +202,11 @@ function followerReads({ ports, request, context }: Call): FollowerReads | undef
   const { rackId } = request
   if (rackId === '' || rackId === settings['broker.rack']) return NO_PREFERRED_REPLICAS
   const { image } = ports.metadata
-  return { isNear: (broker) => endpointOf(image, broker, context.connection.listener)?.rack === rackId }
+  const rackOf = (broker: BrokerId): string => endpointOf(image, broker, context.connection.listener)?.rack ?? ''
+  const isNear = (broker: BrokerId): boolean => rackOf(broker) === rackId
+  const site = siteOfRack(rackId)
+  if (site === siteOfRack(settings['broker.rack'] ?? '')) return { isNear }
+  return { isNear, isInSite: (broker) => siteOfRack(rackOf(broker)) === site }
 }
 
 /** Used if the client specifies no rack or is in the same rack as this broker. */

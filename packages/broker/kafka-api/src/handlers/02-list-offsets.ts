@@ -9,11 +9,13 @@ import {
   type ListOffsetsTopic
 } from '@gregor/protocol/messages/list-offsets'
 import { OffsetSpec } from '@gregor/replication'
+import { groupClient } from '../groups/group-client.ts'
 import { serve } from '../requests/api-registry.ts'
 import { findPartition } from '../metadata/topic-reference.ts'
 import type { PortsOf } from '../requests/handler-ports.ts'
+import type { RequestContext } from '../requests/request-context.ts'
 
-type Ports = PortsOf<'metadata' | 'replicas'>
+type Ports = PortsOf<'metadata' | 'replicas' | 'groups'>
 
 /** Maps each special timestamp to the version that introduced it. */
 const SPEC_VERSION_MIN: ReadonlyMap<number, number> = new Map([
@@ -32,6 +34,7 @@ const SPEC_VERSION_MIN: ReadonlyMap<number, number> = new Map([
  * - The leader returns the first offset at or after a timestamp, or one of the special offsets. -1 means not found.
  * - A partition listed twice is rejected with INVALID_REQUEST.
  * - The replica id is ignored. Every client is treated as a consumer.
+ * - The leader remembers the offsets that it returned, to measure the lag of consumers that have not committed yet.
  * - Lookups by timestamp include tiered storage. The latest tiered offset and the earliest pending upload are -1 if the
  *   topic is not tiered. They are also -1 until a new leader has listed the bucket.
  *
@@ -42,12 +45,12 @@ const SPEC_VERSION_MIN: ReadonlyMap<number, number> = new Map([
  *   upload (KIP-1023)
  */
 export const listOffsetsHandler = serve(ListOffsetsApi, (ports: Ports) => ({
-  handle: async (request, { apiVersion: version }) => {
+  handle: async (request, context) => {
     const duplicates = duplicatePartitions(request)
     const topics = request.topics.map(async (topic) => ({
       name: topic.name,
       partitions: await Promise.all(
-        topic.partitions.map((partition) => listOffset(ports, { request, topic, partition, version, duplicates }))
+        topic.partitions.map((partition) => listOffset(ports, { request, topic, partition, context, duplicates }))
       )
     }))
     return { topics: await Promise.all(topics) }
@@ -75,16 +78,17 @@ function duplicatePartitions(request: ListOffsetsRequest): ReadonlySet<string> {
 }
 
 async function listOffset(
-  { metadata, replicas }: Ports,
+  { metadata, replicas, groups }: Ports,
   options: {
     readonly request: ListOffsetsRequest
     readonly topic: ListOffsetsTopic
     readonly partition: ListOffsetsPartition
-    readonly version: number
+    readonly context: RequestContext
     readonly duplicates: ReadonlySet<string>
   }
 ): Promise<ListOffsetsPartitionResponseInput> {
-  const { request, topic, partition, version, duplicates } = options
+  const { request, topic, partition, context, duplicates } = options
+  const { apiVersion: version, connection } = context
   const { timestamp, partitionIndex } = partition
   if (duplicates.has(`${topic.name}-${partitionIndex}`)) return failed(partition, ErrorCode.INVALID_REQUEST)
   const place = locate(metadata.image, topic.name, partitionIndex)
@@ -95,6 +99,11 @@ async function listOffset(
   const entry = { ...place, timestamp, currentLeaderEpoch: LeaderEpoch(partition.currentLeaderEpoch) }
   const outcome = await replicas.listOffset(entry, { readCommitted: request.isolationLevel === 1 })
   const { errorCode, offset, timestampMs, leaderEpoch } = outcome
+  if (errorCode === ErrorCode.NONE && timestamp >= OffsetSpec.earliest) {
+    const { clientId, clientHost } = groupClient(context)
+    const client = { topicId: place.topicId, partition: partitionIndex, clientId, clientHost }
+    groups.offsetLookups.note(client, connection.id, offset)
+  }
   const found = { partitionIndex, errorCode, offset, timestamp: timestampMs }
   return version >= 4 ? { ...found, leaderEpoch } : found
 }

@@ -15,7 +15,7 @@ import {
   type ConfigEntry,
   type ConfigSynonym
 } from '@gregor/config'
-import { type MetadataImage, topicNameProblem } from '@gregor/metadata'
+import { type MetadataImage, mirrorConfig, topicNameProblem } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import {
   DescribeConfigsApi,
@@ -50,6 +50,7 @@ const CONFIG_TYPE_CODES: Readonly<Record<ConfigType, number>> = {
  *
  * Behavior:
  * - Topics: returns every key with its value and source. Synonyms and documentation are included on request.
+ *   A mirror also has two read-only keys, which are returned only if they are requested by name (`mirrorConfig`).
  * - Brokers: returns this broker's keys, including per-listener overrides. An empty name returns the dynamic
  *   cluster-wide defaults. Clients query each broker directly, so a request for another live broker is rejected.
  *   Unlike in Kafka, a request for a broker that is down returns that broker's dynamic configs, because there would
@@ -114,7 +115,18 @@ function describe(
       .map((entry) => describeEntry(entry, { request, readOnly: !found.changeable(entry) }))
     if (known !== undefined) described.set(known, configs)
   }
+  const ofMirror = resourceType === ConfigResourceType.topic ? describeMirror(ports, resource) : []
+  if (ofMirror.length > 0) configs = [...configs, ...ofMirror]
   return { errorCode: ErrorCode.NONE, errorMessage: null, resourceType, resourceName, configs }
+}
+
+function describeMirror({ metadata: { image } }: Ports, { resourceName, configurationKeys }: DescribeConfigsResource) {
+  return [...new Set(configurationKeys)].flatMap((name): DescribeConfigsResourceResultInput[] => {
+    const value = mirrorConfig(image, resourceName, name)
+    if (value === undefined) return []
+    const fixed = { readOnly: true, configSource: ConfigSource.default, isSensitive: false, documentation: null }
+    return [{ name, value, synonyms: [], configType: CONFIG_TYPE_CODES.string, ...fixed }]
+  })
 }
 
 function find(ports: Ports, { resourceType, resourceName }: DescribeConfigsResource): Found {
@@ -169,7 +181,10 @@ function findBroker({ nodeId, metadata: { image }, config }: Ports, name: string
   }
   const sources = brokerConfigSources(image, nodeId, config)
   const entries = [...allBrokerKeys.keys(), ...listenerKeysIn(sources)].map((key) => resolveBrokerEntry(key, sources))
-  return { entries: () => entries.filter((entry) => entry !== undefined), changeable: isDynamic }
+  // The file need not name the admin port, but commands need the port that is in use.
+  const inUse = (entry: ConfigEntry): ConfigEntry =>
+    entry.name === 'admin.port' ? { ...entry, value: config.values['admin.port']?.toString() } : entry
+  return { entries: () => entries.filter((entry) => entry !== undefined).map(inUse), changeable: isDynamic }
 }
 
 const isDown = (image: MetadataImage, name: string): boolean =>

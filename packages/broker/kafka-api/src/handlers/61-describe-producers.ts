@@ -1,4 +1,4 @@
-import type { TopicImage } from '@gregor/metadata'
+import { isReadOnly, mirrorOf, type TopicImage } from '@gregor/metadata'
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import { DescribeProducersApi, type PartitionResponseInput } from '@gregor/protocol/messages/describe-producers'
 import type { Replicas } from '@gregor/replication'
@@ -13,12 +13,19 @@ import type { PortsOf } from '../requests/handler-ports.ts'
  * - Returns the active producers of a partition (KIP-664), with the first offsets of their open transactions. Every
  *   replica responds from its own log, because `kafka-transactions find-hanging --broker-id` asks a single broker about
  *   all of that broker's partitions.
+ * - For a read-only mirror, a successful response has a message. It tells Gregor's tools that the open transactions do
+ *   not hang, although no coordinator in this cluster knows them.
  */
 export const describeProducersHandler = serve(DescribeProducersApi, (ports: PortsOf<'metadata' | 'replicas'>) => ({
   handle: ({ topics }) => ({
     topics: topics.map(({ name, partitionIndexes }) => {
       const topic = ports.metadata.image.topicByName(name)
-      return { name, partitions: partitionIndexes.map((index) => describe(ports.replicas, topic, index)) }
+      const mirror = topic && mirrorOf(ports.metadata.image, topic.id)
+      const errorMessage = isReadOnly(mirror) ? `The source of link ${mirror.link} ends these transactions.` : null
+      return {
+        name,
+        partitions: partitionIndexes.map((index) => ({ errorMessage, ...describe(ports.replicas, topic, index) }))
+      }
     })
   }),
   failed: ({ errorCode }, { topics }) => ({

@@ -27,7 +27,8 @@ const NO_RECORDS = Buffer.alloc(0)
  * - The response contains complete batches and lists the acquired offsets. Markers and aborted batches are never
  *   acquired.
  * - Epoch 0 opens a session, which ends with its connection. Epoch -1 closes the session and releases its records.
- * - While the share coordinator is unavailable, a partition returns no records and no error.
+ * - While the share coordinator is unavailable or a limit is reached, a partition returns no records and no error code,
+ *   because Kafka's clients treat unexpected codes as fatal. The partition's error message gives the reason.
  * - A client that has exceeded its consumer_byte_rate still gets its records, because they are already locked. The
  *   client is throttled afterwards.
  *
@@ -98,13 +99,13 @@ async function fetch(
 }
 
 function partitionData(
-  { partition, fetchRefusal, acknowledgeRefusal, batches = [], acquired = [] }: PartitionResponse,
+  { partition, fetchRefusal, acknowledgeRefusal, holdUp, batches = [], acquired = [] }: PartitionResponse,
   currentLeader: { readonly leaderId: number; readonly leaderEpoch: number }
 ) {
   return {
     partitionIndex: partition,
     errorCode: fetchRefusal?.errorCode ?? ErrorCode.NONE,
-    errorMessage: fetchRefusal?.errorMessage ?? null,
+    errorMessage: fetchRefusal?.errorMessage ?? holdUp ?? null,
     acknowledgeErrorCode: acknowledgeRefusal?.errorCode ?? ErrorCode.NONE,
     acknowledgeErrorMessage: acknowledgeRefusal?.errorMessage ?? null,
     currentLeader,

@@ -33,6 +33,8 @@ export interface MemoryPlan {
    * only a few thousand such records.
    */
   readonly shareWindows: number
+  /** The memory for records that links have fetched. It comes on top too, because most brokers have no link. */
+  readonly links: number
 }
 
 /**
@@ -51,6 +53,7 @@ export function planMemory(bytesMax: number): MemoryPlan {
     indexes: part(1),
     replication: part(1),
     compaction: Math.floor(bytesMax / 8),
+    links: part(2),
     shareWindows: Math.floor(bytesMax / 4)
   }
 }

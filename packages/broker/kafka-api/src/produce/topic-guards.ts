@@ -1,5 +1,5 @@
 import { type BrokerConfigValues, ConfigResourceType, defaultTopicConfig } from '@gregor/config'
-import { brokerPrincipal, superUsersOf, type TopicImage } from '@gregor/metadata'
+import { brokerPrincipal, forwardingOf, superUsersOf, type TopicImage } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import type { MetadataSource, SchemaRule } from '../ports.ts'
 import type { RequestContext } from '../requests/request-context.ts'
@@ -8,9 +8,11 @@ import type { ProduceFault } from './produce-checks.ts'
 export interface TopicGuard {
   readonly isProtected: boolean
   readonly schemaRules: readonly SchemaRule[]
+  /** Whether the topic is a mirror whose link forwards writes to its source. */
+  readonly isForwarded: boolean
 }
 
-const unguarded: TopicGuard = { isProtected: false, schemaRules: [] }
+const unguarded: TopicGuard = { isProtected: false, schemaRules: [], isForwarded: false }
 
 /** Caches the guard of each topic, so that a produce request needs only one lookup. */
 export class TopicGuards {
@@ -29,7 +31,7 @@ export class TopicGuards {
   /** Returns the guard for a principal. Super users bypass topic protection. Brokers are never checked. */
   of(topic: TopicImage, principal: string): TopicGuard {
     let guard = this.#known.get(topic)
-    if (guard === undefined) this.#known.set(topic, (guard = this.#read(topic.name)))
+    if (guard === undefined) this.#known.set(topic, (guard = this.#read(topic)))
     if (guard === unguarded || principal === brokerPrincipal) return unguarded
     return this.#superUsers.has(principal) ? { ...guard, isProtected: false } : guard
   }
@@ -39,7 +41,8 @@ export class TopicGuards {
     return topic && this.of(topic, connection.principal).isProtected ? protectedFault(topic.name) : undefined
   }
 
-  #read(topic: string): TopicGuard {
+  #read({ name: topic, id }: TopicImage): TopicGuard {
+    const isForwarded = forwardingOf(this.#metadata.image, id) !== undefined
     const set = this.#metadata.image.configOverrides(ConfigResourceType.topic, topic)
     const isProtected = set.get('gregor.protected') === 'true'
     const fields = (['key', 'value'] as const).filter(
@@ -49,7 +52,7 @@ export class TopicGuards {
       const key = `confluent.${field}.subject.name.strategy` as const
       return { topic, field, strategy: set.get(key) ?? defaultTopicConfig[key] }
     })
-    return isProtected || schemaRules.length > 0 ? { isProtected, schemaRules } : unguarded
+    return isProtected || isForwarded || schemaRules.length > 0 ? { isProtected, schemaRules, isForwarded } : unguarded
   }
 }
 

@@ -66,7 +66,7 @@ export function createHandlerPorts(options: HandlerPortOptions) {
     startingBrokers: new StartingBrokers({ ...ports, nodeId }),
     topicCreator: createTopicCreator({ ...ports, settings: values, audit }),
     topicGuards: new TopicGuards(ports.metadata, values),
-    producerIds: new ProducerIdManager(ports.controller),
+    producerIds: new ProducerIdManager(ports.controller, ports.metadata.image),
     sessions,
     software,
     telemetry: new ClientTelemetry({ ...ports, software, settings: values }),

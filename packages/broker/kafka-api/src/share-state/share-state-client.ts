@@ -36,6 +36,11 @@ import { stateTopicProblem } from './state-topic.ts'
 
 /** How long a call is retried before it fails. */
 const GIVE_UP_MS = 10_000
+/**
+ * How long a summary waits for a partition of __share_group_state that has no leader. Clients that describe a group's
+ * offsets must get the error before their own request times out.
+ */
+const LEADERLESS_SUMMARY_MS = 2_000
 const ATTEMPT_MS = 5_000
 /** The retry interval for errors that a metadata change will not fix, such as a coordinator that is still loading. */
 const RETRY_MS = 50
@@ -59,7 +64,7 @@ interface Ports {
 }
 
 interface Call extends Query {
-  readonly giveUpAtMs: number
+  readonly sinceMs: number
   resolve(response: StateOutcome): void
 }
 
@@ -134,9 +139,9 @@ export class ShareStateClient implements ShareStates {
     key: SharePartitionKey,
     fields: Omit<NoInfer<Fields>, 'partition'>
   ): Promise<Result> {
-    const giveUpAtMs = this.#ports.clock.monotonicMs() + GIVE_UP_MS
+    const sinceMs = this.#ports.clock.monotonicMs()
     return new Promise((resolve) => {
-      this.#enqueue({ api, key, fields, giveUpAtMs, resolve: (response) => resolve(response as Result) })
+      this.#enqueue({ api, key, fields, sinceMs, resolve: (response) => resolve(response as Result) })
     })
   }
 
@@ -167,7 +172,10 @@ export class ShareStateClient implements ShareStates {
       return
     }
     if (!this.#topicExists) void this.#createTopic()
-    for (const call of calls) this.#strand(call, `A partition of ${topic} has no leader`)
+    for (const call of calls) {
+      const timeoutMs = call.api.key === ReadShareGroupStateSummaryApi.key ? LEADERLESS_SUMMARY_MS : GIVE_UP_MS
+      this.#strand(call, `A partition of ${topic} has no leader`, timeoutMs)
+    }
   }
 
   async #createTopic(): Promise<void> {
@@ -207,9 +215,9 @@ export class ShareStateClient implements ShareStates {
     else call.resolve(response)
   }
 
-  #strand(call: Call, why: string): void {
+  #strand(call: Call, why: string, timeoutMs = GIVE_UP_MS): void {
     const { clock, scheduler } = this.#ports
-    if (clock.monotonicMs() >= call.giveUpAtMs) return fail(call, why)
+    if (clock.monotonicMs() >= call.sinceMs + timeoutMs) return fail(call, why)
     this.#stranded.push(call)
     this.#retry ??= scheduler.after(RETRY_MS, () => {
       this.#retry = undefined

@@ -37,6 +37,7 @@ export function stateTopicProblem(image: MetadataImage, settings: BrokerConfigVa
   if (alive >= settings[REPLICAS_KEY]) return undefined
   return (
     `Share groups need the topic ${internalTopics.shareGroupState}, which is created when ${settings[REPLICAS_KEY]} ` +
-    `brokers are alive. Only ${alive} ${alive === 1 ? 'is' : 'are'} alive. Start more brokers, or lower ${REPLICAS_KEY}`
+    `brokers are alive. Only ${alive} ${alive === 1 ? 'is' : 'are'} alive. Start more brokers, or lower ${REPLICAS_KEY} ` +
+    "in the brokers' config files and restart them"
   )
 }

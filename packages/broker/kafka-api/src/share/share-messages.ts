@@ -1,6 +1,7 @@
 import { type BrokerId, groupBy, NO_BROKER, PartitionIndex, TopicId } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import type { ShareAcknowledgeRequest } from '@gregor/protocol/messages/share-acknowledge'
+import type { ShareFetchRequest } from '@gregor/protocol/messages/share-fetch'
 import type { LeaderHint } from '@gregor/replication'
 import type { AcknowledgeRequest, PartitionResponse } from '@gregor/share'
 import { hintedEndpoints, type NodeEndpoint } from '../metadata/endpoints.ts'
@@ -17,7 +18,7 @@ const NO_LEADER = { leaderId: -1, leaderEpoch: -1 }
 /** Reads the fields that ShareFetch and ShareAcknowledge have in common. */
 export function readShareRequest(
   { metadata }: ShareMessagePorts,
-  request: ShareAcknowledgeRequest,
+  request: ShareAcknowledgeRequest | ShareFetchRequest,
   { connection, clientId, onGone, mayUseTopic }: RequestContext
 ): AcknowledgeRequest {
   return {

@@ -1,21 +1,25 @@
 import { ProducerId } from '@gregor/base'
+import { ambiguousProducerIdsEnd, type MetadataImage } from '@gregor/metadata'
 import type { ProducerIdAllocator } from '../ports.ts'
 
 /** Allocates producer ids from blocks that the controller reserves for this broker. */
 export class ProducerIdManager {
   private readonly allocator: ProducerIdAllocator
+  private readonly image: MetadataImage
   private next = 0
   private end = 0
   /** The pending request for the next block. All callers share this request. */
   private allocating: Promise<void> | undefined
 
-  constructor(allocator: ProducerIdAllocator) {
+  constructor(allocator: ProducerIdAllocator, image: MetadataImage) {
+    this.image = image
     this.allocator = allocator
   }
 
   /** Returns the next producer id. Rejects if the controller is unreachable. */
   async take(): Promise<ProducerId> {
-    while (this.next === this.end) {
+    // A block from before the first link may contain ids that the link copies from its source.
+    while (this.next === this.end || this.next < (ambiguousProducerIdsEnd(this.image) ?? 0)) {
       this.allocating ??= this.allocate()
       await this.allocating
     }

@@ -123,6 +123,25 @@ describe('follower fetching (KIP-392)', () => {
     for (const rackId of ['a', '', 'c']) expect(await nearTo(rackId, byRack)).toEqual([])
   })
 
+  test.each([
+    ['b/1', [2], [2, 3]],
+    ['b/9', [], [2, 3]],
+    ['b', [], [2, 3]],
+    ['a/2', [4], undefined],
+    ['a', [], undefined]
+  ])(
+    'a client in %s prefers the brokers %j, and then %j in a site without the leader',
+    async (rackId, near, inSite) => {
+      const inSites = ['a/1', 'b/1', 'b/2', 'a/2'].map((rack, index) => ({ id: index + 1, rack }))
+      const harness = new Harness({ config: { ...byRack, 'broker.rack': 'a/1' }, brokers: inSites })
+      const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
+      await harness.call(FetchApi, 18, request(topicId, { rackId, maxWaitMs: 0 }))
+      const { isNear, isInSite } = harness.replicas.fetches[0]!.followerReads!
+      const ids = inSites.map(({ id }) => BrokerId(id))
+      expect([ids.filter(isNear), isInSite && ids.filter(isInSite)]).toEqual([near, inSite])
+    }
+  )
+
   test('is used only if the client supports it and the broker is configured for it', async () => {
     expect(await nearTo('b')).toBeUndefined()
     const { harness } = await setUp(byRack)

@@ -1,17 +1,21 @@
 import { expect, jest, test } from '@jest/globals'
+import { Offset } from '@gregor/base'
 import { ConfigResourceType } from '@gregor/config'
+import { type Link, linkRecord, mirrorRecord } from '@gregor/metadata'
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import { CreatePartitionsApi } from '@gregor/protocol/messages/create-partitions'
 import { DeleteRecordsApi } from '@gregor/protocol/messages/delete-records'
 import { DeleteTopicsApi } from '@gregor/protocol/messages/delete-topics'
 import { ProduceApi } from '@gregor/protocol/messages/produce'
+import type { ForwardWrites } from '@gregor/replication'
 import type { CheckSchemas } from '../../src/ports.ts'
+import { refusedOutcome } from '../../src/transactions/transactional-entries.ts'
 import { Harness, type HarnessOptions } from '../support/harness.ts'
 import { batchOf } from '../support/records.ts'
 
 function setUp(options: HarnessOptions = {}) {
   const checkSchemas = jest.fn<CheckSchemas>().mockResolvedValue(undefined)
-  const harness = new Harness({ ...options, ports: { checkSchemas } })
+  const harness = new Harness({ ...options, ports: { checkSchemas, ...options.ports } })
   const guarded = harness.cluster.addTopic({ name: 'guarded', leaders: [1] })
   const open = harness.cluster.addTopic({ name: 'open', leaders: [1] })
   const set = (key: string, value = 'true') =>
@@ -113,4 +117,51 @@ test('a protected topic rejects DeleteRecords and CreatePartitions', async () =>
   const request = { topics, timeoutMs: 0, validateOnly: false }
   expect(await harness.call(CreatePartitionsApi, 3, request)).toMatchObject({ results: refused })
   expect(await harness.call(DeleteRecordsApi, 2, request)).toMatchObject({ topics: [{ partitions: refused }] })
+})
+
+function setUpForwarding(options: HarnessOptions = {}) {
+  const forwardWrites = jest.fn<ForwardWrites>()
+  const parts = setUp({ ...options, ports: { forwardWrites } })
+  const { harness, guarded: topicId } = parts
+  const records = [
+    linkRecord('east', { forwardsWrites: true } as Link),
+    mirrorRecord(topicId, { link: 'east', topicId, hasSourceId: true, state: 'copying', sinceMs: 0 })
+  ]
+  harness.cluster.replay(records)
+  return { ...parts, forwardWrites }
+}
+
+test("a mirror's batch is forwarded, and the other batches of the request are appended", async () => {
+  const { harness, forwardWrites, guarded, open, produce } = setUpForwarding()
+  forwardWrites.mockResolvedValue([Promise.resolve({ ...refusedOutcome(0), baseOffset: Offset(42) })])
+  expect(await produce(guarded, open)).toMatchObject([
+    { errorCode: 0, baseOffset: 42 },
+    { errorCode: 0, baseOffset: 0 }
+  ])
+  expect(forwardWrites.mock.calls).toMatchObject([[{ entries: [{ topicId: guarded }] }]])
+  expect(harness.replicas.appends).toMatchObject([{ entries: [{ topicId: open }] }])
+})
+
+test('batches that a promotion has held are appended in order', async () => {
+  const { forwardWrites, guarded, produce } = setUpForwarding()
+  forwardWrites.mockResolvedValue([undefined])
+  forwardWrites.mockImplementationOnce(() => new Promise((resolve) => setImmediate(() => resolve([undefined]))))
+  expect(await Promise.all([produce(guarded), produce(guarded)])).toMatchObject([
+    [{ baseOffset: 0 }],
+    [{ baseOffset: 1 }]
+  ])
+})
+
+test('a batch that this cluster refuses is not forwarded', async () => {
+  const { forwardWrites, guarded, set, produce } = setUpForwarding()
+  set('gregor.protected')
+  expect(await produce(guarded)).toMatchObject([{ errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED }])
+  expect(forwardWrites).not.toHaveBeenCalled()
+})
+
+test('a batch is not forwarded if its producer lacks Write in this cluster', async () => {
+  const config = { 'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer' }
+  const { forwardWrites, guarded, produce } = setUpForwarding({ principal: 'User:other', config })
+  expect(await produce(guarded)).toMatchObject([{ errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED }])
+  expect(forwardWrites).not.toHaveBeenCalled()
 })

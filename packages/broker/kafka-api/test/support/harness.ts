@@ -167,6 +167,7 @@ export class Harness {
       },
       controller: this.controller,
       checkSchemas: () => Promise.resolve(undefined),
+      forwardWrites: () => Promise.reject(new Error('the test has no links')),
       ...options.ports
     }
     this.unreachableBrokers = new UnreachableBrokers({ ...this.ports, self: BrokerId(1) })

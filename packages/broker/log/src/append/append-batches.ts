@@ -10,6 +10,7 @@ import {
 import { pushAborted } from '../index/transaction-index.ts'
 import { usesLogAppendTime } from '../log-config.ts'
 import { activeSegment, type LogServices, type LogState } from '../log-state.ts'
+import { forgetAmbiguousProducers } from '../mirror/forget-producers.ts'
 import { encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
 import type { ProducerBatch } from '../producers/producer-entry.ts'
 import { trackProducer } from '../producers/track-producer.ts'
@@ -76,6 +77,16 @@ export function appendAsFollower(
   const refusal = checkWritable(state, services, 'leader')
   if (refusal !== undefined) return err(refusal)
   state.isFollowing = true
+  return appendUnchanged(state, services, records, allowsGaps)
+}
+
+/** Like `appendAsFollower`, but the caller checks that the log is writable. */
+export function appendUnchanged(
+  state: LogState,
+  services: LogServices,
+  records: Buffer,
+  allowsGaps: boolean
+): Result<{ readonly nextOffset: Offset }, AppendRefusal> {
   for (let at = 0; at < records.length; at += batchBytesOf(records, at)) {
     const checked = checkReplicatedBatch(state, records, at, allowsGaps)
     if (!checked.ok) return checked
@@ -105,12 +116,15 @@ function appendBatch(state: LogState, services: LogServices, source: Buffer, hea
     maxTimestampMs: TimestampMs(header.maxTimestamp)
   }
   const now = { config: state.config, wallMs: services.clock.wallMs() }
+  forgetAmbiguousProducers(state.producers, state.mirrorHistory, state.logEndOffset, baseOffset)
   if (mustRoll(activeSegment(state), placed, now)) roll(state, services, baseOffset)
   const segment = activeSegment(state)
   const filePosition = segment.sizeBytes
   placeBatch(segment, placed, state.config['index.interval.bytes'])
   const nextOffset = Offset(header.lastOffset + 1)
-  state.tail.append(segment, filePosition, { source, at: header.position, sizeBytes, baseOffset, nextOffset })
+  // A read that starts in a gap must find the following batch in the cache, because it may not be in the file yet.
+  const from = baseOffset > state.logEndOffset ? state.logEndOffset : baseOffset
+  state.tail.append(segment, filePosition, { source, at: header.position, sizeBytes, baseOffset: from, nextOffset })
   state.diskSpace.append(sizeBytes)
   services.cacheBudget.account(state)
   const epochStart = Offset(Math.max(baseOffset, state.logStartOffset))
@@ -120,6 +134,7 @@ function appendBatch(state: LogState, services: LogServices, source: Buffer, hea
   const aborted = trackProducer(state.producers, source, header)
   if (aborted !== undefined) pushAborted(segment.transactionIndex, aborted)
   state.logEndOffset = nextOffset
+  forgetAmbiguousProducers(state.producers, state.mirrorHistory, nextOffset, nextOffset)
 }
 
 /** The next flush completes the previous segment before writing to the new one. */

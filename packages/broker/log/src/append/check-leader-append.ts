@@ -10,6 +10,7 @@ import {
 } from '@gregor/protocol'
 import { logName, type LogServices, type LogState } from '../log-state.ts'
 import type { ProducerBatch } from '../producers/producer-entry.ts'
+import { lossOffsetOf } from '../mirror/history.ts'
 import { producedBatch, readEndMarker } from '../producers/track-producer.ts'
 import type { AppendRefusal, LeaderAppendOptions } from '../types.ts'
 import { batchRules, prepareQuickly } from './batch-rules.ts'
@@ -54,7 +55,11 @@ function checkClientBatch(
     return checkClientBatch(state, services, prepared.value, { ...options, preparedFor: config })
   }
   if (header.producerId >= 0) {
-    const known = state.producers.check(producedBatch(header), options.transactionVersion)
+    const known = state.producers.check(
+      producedBatch(header),
+      options.transactionVersion,
+      lossOffsetOf(state.mirrorHistory)
+    )
     if (!known.ok) return known
     if (known.value !== undefined) return ok({ records, headers: [], repeated: known.value })
     const unverified = checkVerified(state, header, options.transactionGuard)

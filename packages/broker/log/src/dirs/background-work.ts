@@ -6,6 +6,7 @@ export class BackgroundWork {
   readonly #logger: Logger
   readonly #timers = new Set<Timer>()
   readonly #running = new Set<Promise<void>>()
+  readonly #postponed = new Set<() => Promise<void>>()
   #stopped = false
 
   constructor({ scheduler, logger }: { readonly scheduler: Scheduler; readonly logger: Logger }) {
@@ -28,6 +29,17 @@ export class BackgroundWork {
     this.#timers.add(timer)
   }
 
+  /** Like `runAfter`, but `runPostponed` can start the work earlier. */
+  postpone(delayMs: number, work: () => Promise<void>): void {
+    const once = (): Promise<void> => (this.#postponed.delete(once) ? work() : Promise.resolve())
+    this.#postponed.add(once)
+    this.runAfter(delayMs, once)
+  }
+
+  runPostponed(): void {
+    for (const work of this.#postponed) this.run(work)
+  }
+
   /** Runs `work` repeatedly, with a pause of `pauseMs` between runs. */
   repeat(pauseMs: number, work: () => Promise<void>): void {
     this.runAfter(pauseMs, async () => {
@@ -45,6 +57,7 @@ export class BackgroundWork {
     this.#stopped = true
     for (const timer of this.#timers) timer.cancel()
     this.#timers.clear()
+    this.#postponed.clear()
   }
 
   /** Resolves when the running tasks have finished. */

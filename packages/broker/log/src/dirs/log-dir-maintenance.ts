@@ -20,6 +20,7 @@ const RETENTION_CONCURRENCY = 16
 interface MaintainedDir {
   readonly diskSpace: DiskSpace
   readonly logs: readonly FilePartitionLog[]
+  removeDeletedNow(): void
 }
 
 export interface MaintenanceContext {
@@ -73,6 +74,7 @@ export class LogDirMaintenance {
     const { room } = diskSpace
     if (room !== this.#notifiedSpace) for (const log of this.#dir.logs) log.diskSpaceChanged()
     this.#notifiedSpace = room
+    if (diskSpace.isShort) this.#dir.removeDeletedNow()
     const nowMs = this.#context.services.clock.monotonicMs()
     if (!diskSpace.isShort) this.#retainedMs = -Infinity
     else if (nowMs - this.#retainedMs >= LOW_SPACE_RETENTION_MS) {

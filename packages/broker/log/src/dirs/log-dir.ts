@@ -367,7 +367,7 @@ export class LogDir implements LogHost {
     options.onAside?.()
     const { delayMs } = options
     // Schedule the removal first, because the following steps may need the disk space.
-    if (delayMs !== undefined) this.#background.runAfter(delayMs, () => this.#removeDirectory(aside))
+    if (delayMs !== undefined) this.#background.postpone(delayMs, () => this.#removeDirectory(aside))
     if (topicId !== undefined) await this.journal.forget({ name, topicId })
     this.noteErased(name)
     // Do this last, because the log must still be listed if the rename fails.
@@ -554,9 +554,14 @@ export class LogDir implements LogHost {
   }
 
   removeLater(paths: readonly string[], delayMs: number): void {
-    this.#background.runAfter(delayMs, async () => {
+    this.#background.postpone(delayMs, async () => {
       for (const path of paths) await this.#context.services.fileSystem.remove(path)
     })
+  }
+
+  /** Removes the deleted files that are waiting for `file.delete.delay.ms`. */
+  removeDeletedNow(): void {
+    this.#background.runPostponed()
   }
 
   #createJournal(): Journal {

@@ -25,9 +25,20 @@ export interface OffsetEntry {
   readonly position: number
 }
 
-/** Returns the entry from which to search for `offset`, if any. Load the index first if `canLocate` is false. */
-export function entryFor(index: IndexFile, offset: Offset, baseOffset: Offset): OffsetEntry | undefined {
-  return floorEntry(index.pending, offset, baseOffset) ?? floorEntry(index.loaded, offset, baseOffset)
+/**
+ * Returns the last entry that exceeds neither `offset` nor `positionMax`, if any. Load the index first if `canLocate`
+ * is false.
+ */
+export function entryFor(
+  index: IndexFile,
+  offset: Offset,
+  baseOffset: Offset,
+  positionMax?: number
+): OffsetEntry | undefined {
+  return (
+    floorEntry(index.pending, offset, baseOffset, positionMax) ??
+    floorEntry(index.loaded, offset, baseOffset, positionMax)
+  )
 }
 
 /** Whether `entryFor` can run without loading the index file. */
@@ -48,14 +59,6 @@ function floorEntry(
   const entry = count === 0 ? undefined : entries.at(count - 1)
   if (entry === undefined) return undefined
   return readOffsetEntry(entry.buffer, entry.at, baseOffset)
-}
-
-/** Returns the last in-memory entry that is within both the offset limit and the position limit. */
-export function lastEntryWithin(index: IndexFile, limit: OffsetEntry, baseOffset: Offset): OffsetEntry | undefined {
-  return (
-    floorEntry(index.pending, limit.lastOffset, baseOffset, limit.position) ??
-    floorEntry(index.loaded, limit.lastOffset, baseOffset, limit.position)
-  )
 }
 
 export function readOffsetEntry(buffer: Buffer, at: number, baseOffset: Offset): OffsetEntry {

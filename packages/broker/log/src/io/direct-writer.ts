@@ -1,6 +1,6 @@
 import * as fs from 'node:fs'
-import { statfs } from 'node:fs/promises'
 import { promisify } from 'node:util'
+import { fileSystemType } from './file-system-type.ts'
 import { allocateHugePage, HUGE_PAGE_BYTES } from './huge-pages.ts'
 
 /** Direct I/O requires file positions, lengths and memory addresses to have this alignment on common disks. */
@@ -10,8 +10,6 @@ const DIRECT_BYTES_MIN = 192 * 1024
 const STAGE_BYTES = HUGE_PAGE_BYTES / 2
 /** Direct I/O needs a second descriptor per file. This limit keeps those descriptors within the broker's reserve. */
 const FILES_MAX = 16
-/** On ext4 and XFS, direct I/O and buffered I/O to the same file are coherent. The values are from statfs(2). */
-const FILE_SYSTEM_TYPES: ReadonlySet<number> = new Set([0xef53, 0x58465342])
 
 type Write = (chunks: readonly Uint8Array[], position: number) => Promise<void>
 
@@ -140,12 +138,9 @@ export class DirectWriter {
 }
 
 async function openDirect(path: string): Promise<number | undefined> {
-  try {
-    if (!FILE_SYSTEM_TYPES.has((await statfs(path)).type)) return undefined
-    return await open(path, fs.constants.O_WRONLY | fs.constants.O_DIRECT)
-  } catch {
-    return undefined
-  }
+  // On ext4 and XFS, direct I/O and buffered I/O to the same file are coherent.
+  if ((await fileSystemType(path)) === undefined) return undefined
+  return open(path, fs.constants.O_WRONLY | fs.constants.O_DIRECT).catch(() => undefined)
 }
 
 /** Treats the chunks as one contiguous buffer, and returns views of the bytes from `start` to `end`. */

@@ -1,12 +1,7 @@
-import { statfs } from 'node:fs/promises'
 import type { SocketDescriptor } from '@gregor/base'
+import { fileSystemType } from './file-system-type.ts'
 import { type Libc, withLibc } from './libc.ts'
 
-/**
- * The file system type that statfs(2) reports for ext4. On other file systems, even a read of cached pages may block.
- * For example, XFS blocks reads during a write.
- */
-const EXT4 = 0xef53
 /** From fcntl(2), open(2) and mmap(2). */
 const [F_SETFL, O_NOATIME, PROT_READ, MAP_SHARED] = [4, 0o1_000_000, 1, 1]
 
@@ -39,11 +34,10 @@ export class FileSender {
   }
 
   async #prepare(): Promise<boolean> {
-    const found = await statfs(`/proc/self/fd/${this.#descriptor}`).catch(() => undefined)
+    // On other file systems, even a read of cached pages may block. For example, XFS blocks reads during a write.
+    if ((await fileSystemType(`/proc/self/fd/${this.#descriptor}`)) !== 'ext4') return false
     // Updating the file's access time could block on the file system's journal.
-    return (
-      found?.type === EXT4 && this.#withFile(({ functions }, file) => functions.fcntl(file, F_SETFL, O_NOATIME)) === 0
-    )
+    return this.#withFile(({ functions }, file) => functions.fcntl(file, F_SETFL, O_NOATIME)) === 0
   }
 
   #withFile<Value>(work: (libc: Libc, file: number) => Value): Value | undefined {

@@ -50,6 +50,22 @@ export function checkBatch(
   return checkSequence(entry, batch)
 }
 
+/**
+ * Checks whether a batch skips sequence numbers that a failover may have lost. The producer cannot send those batches
+ * again, because the old cluster acknowledged them. librdkafka treats OUT_OF_ORDER_SEQUENCE_NUMBER as fatal then.
+ */
+export function followsLostBatches(
+  entry: ProducerEntry | undefined,
+  batch: ProducedBatch,
+  lossOffset: number
+): boolean {
+  const last = entry?.batches.at(-1)
+  if (last === undefined || last.lastOffset >= lossOffset || batch.transactional) return false
+  if (batch.producerEpoch !== entry!.producerEpoch) return batch.producerEpoch > entry!.producerEpoch
+  const step = (batch.baseSequence - last.lastSequence + SEQUENCE_MODULUS) % SEQUENCE_MODULUS
+  return step > 1 && step < SEQUENCE_MODULUS / 2
+}
+
 export function checkEpoch(
   entry: ProducerEntry,
   batch: { readonly producerId: ProducerId; readonly producerEpoch: ProducerEpoch }

@@ -5,6 +5,7 @@ import { replaceIndexes, replaceTransactionIndex } from '../flush/save-log.ts'
 import { countAbortedBefore, countValid, pushAborted, readAborted } from '../index/transaction-index.ts'
 import { offsetFileName, parseOffsetFileName, SNAPSHOT_SUFFIX } from '../layout.ts'
 import { type LogServices, type LogState, segmentIndexOf } from '../log-state.ts'
+import { forgetAmbiguousProducers } from '../mirror/forget-producers.ts'
 import { positionOf } from '../read/locate-batch.ts'
 import { emptiedSegment, scanSegment } from '../segment/scan-segment.ts'
 import type { Segment } from '../segment/segment.ts'
@@ -175,16 +176,20 @@ async function scanProducers(
     readonly onAborted: (segment: Segment, aborted: AbortedTransaction) => void
   }
 ): Promise<void> {
-  if (scan.from >= scan.to) return
-  for (const segment of state.segments.slice(segmentIndexOf(state, scan.from))) {
-    if (segment.baseOffset >= scan.to) return
+  let next: number = scan.from
+  for (const segment of scan.from < scan.to ? state.segments.slice(segmentIndexOf(state, scan.from)) : []) {
+    if (segment.baseOffset >= scan.to) break
     const position = await positionOf(state, services, segment, scan.from)
     if (position === undefined) continue
     const visit = (buffer: Buffer, at: number): void => {
       if (lastOffsetOf(buffer, at) < scan.from) return
-      const aborted = trackProducer(scan.producers, buffer, readBatchHeader(buffer, at))
+      const header = readBatchHeader(buffer, at)
+      forgetAmbiguousProducers(scan.producers, state.mirrorHistory, next, header.baseOffset)
+      next = header.lastOffset + 1
+      const aborted = trackProducer(scan.producers, buffer, header)
       if (aborted !== undefined) scan.onAborted(segment, aborted)
     }
     await scanSegment(services, segment, { from: position, visit })
   }
+  forgetAmbiguousProducers(scan.producers, state.mirrorHistory, next, scan.to)
 }

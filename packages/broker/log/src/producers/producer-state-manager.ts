@@ -1,7 +1,7 @@
 import { NO_EPOCH, Offset, ProducerEpoch, type ProducerId, type Result, SparseMap, TimestampMs } from '@gregor/base'
 import { ControlRecordType } from '@gregor/protocol'
 import type { AbortedTransaction, ActiveProducer, AppendRefusal, ProducerTransaction } from '../types.ts'
-import { checkBatch, checkEpoch, checkMarker, type PostponedBatch } from './check-producer.ts'
+import { checkBatch, checkEpoch, checkMarker, followsLostBatches, type PostponedBatch } from './check-producer.ts'
 import {
   type EndMarker,
   lastSequence,
@@ -38,7 +38,7 @@ export class ProducerStateManager {
   #completed: CompletedTransaction[] = []
   /** The first offset of each open transaction. The offsets ascend, because transactions are added in log order. */
   readonly #open = new SparseMap<ProducerId, Offset>()
-  /** The rejected batches that will be retried. Only tracked for producers that have nothing in the log yet. */
+  /** The rejected batches that will be retried. Only tracked for producers that may continue with any sequence number. */
   readonly #postponed = new SparseMap<ProducerId, PostponedBatch & { seenMs?: number }>()
   readonly #unknownGuard: Offset
 
@@ -55,18 +55,25 @@ export class ProducerStateManager {
     return this.#entries.values()
   }
 
-  /** Validates a client's batch. If it is a duplicate, returns the earlier batch. */
-  check(batch: ProducedBatch, transactionVersion = 0): Result<ProducerBatch | undefined, AppendRefusal> {
+  /** Validates a client's batch. If it is a duplicate, returns the earlier batch. `lossOffset` is from `lossOffsetOf`. */
+  check(
+    batch: ProducedBatch,
+    transactionVersion = 0,
+    lossOffset = 0
+  ): Result<ProducerBatch | undefined, AppendRefusal> {
     const { producerId } = batch
-    return checkBatch(this.#entries.get(producerId), batch, transactionVersion, this.#postponed.get(producerId))
+    const entry = this.#entries.get(producerId)
+    // Such a producer may continue with any later sequence number, like one that the log does not know.
+    const known = lossOffset > 0 && followsLostBatches(entry, batch, lossOffset) ? undefined : entry
+    return checkBatch(known, batch, transactionVersion, this.#postponed.get(producerId))
   }
 
   /**
    * Remembers that a client's batch was rejected and will be retried. Later batches may already be in flight. If one of
    * them were accepted as the producer's first batch, every retry would be rejected as out of order.
    */
-  postpone({ producerId, producerEpoch, baseSequence }: ProducedBatch): void {
-    if (producerId < 0 || (this.#entries.get(producerId)?.batches.length ?? 0) > 0) return
+  postpone({ producerId, producerEpoch, baseSequence }: ProducedBatch, lossOffset = 0): void {
+    if (producerId < 0 || (this.#entries.get(producerId)?.batches.at(-1)?.lastOffset ?? -1) >= lossOffset) return
     const known = this.#postponed.get(producerId)
     if (known !== undefined && known.producerEpoch === producerEpoch && known.baseSequence <= baseSequence) return
     if (this.#postponed.size === POSTPONED_MAX) this.#postponed.clear()
@@ -172,6 +179,13 @@ export class ProducerStateManager {
       expired++
     }
     return expired
+  }
+
+  /** Removes the producers whose ids are below `end`, unless they have an open transaction. */
+  forgetBelow(end: number): void {
+    for (const { producerId, transactionStartOffset } of this.#entries.values()) {
+      if (producerId < end && transactionStartOffset < 0) this.#entries.delete(producerId)
+    }
   }
 
   restore(entries: readonly ProducerEntry[]): void {

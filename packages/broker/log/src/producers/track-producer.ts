@@ -21,7 +21,8 @@ export function trackProducer(
   source: Buffer,
   header: BatchHeader
 ): AbortedTransaction | undefined {
-  if (header.producerId < 0) return undefined
+  // Only a mirror can contain a larger id, and that producer cannot write to this cluster.
+  if (header.producerId < 0 || header.producerId > Number.MAX_SAFE_INTEGER) return undefined
   if (!isControl(header.attributes)) {
     producers.append(producedBatch(header), Offset(header.baseOffset))
     return undefined

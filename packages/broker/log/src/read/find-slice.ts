@@ -1,7 +1,7 @@
 import { type FileSlice, Offset, SLICE_BYTES_MAX, SLICE_BYTES_MIN } from '@gregor/base'
 import { BATCH_HEADER_BYTES, lastOffsetOf, MAGIC_V2, magicOf, readBatchHeader } from '@gregor/protocol'
 import { errorCode } from '../errors.ts'
-import { lastEntryWithin } from '../index/offset-index.ts'
+import { entryFor } from '../index/offset-index.ts'
 import { DELETED_SUFFIX } from '../layout.ts'
 import { logName, type LogServices, type LogState } from '../log-state.ts'
 import type { Segment } from '../segment/segment.ts'
@@ -23,7 +23,7 @@ export async function findSlice(
   const use = fileUser(state, services, segment)
   const { path, writtenBytes, offsetIndex, baseOffset } = segment
   const endMax = Math.min(position + Math.min(maxBytes, SLICE_BYTES_MAX), writtenBytes - BATCH_HEADER_BYTES)
-  const end = lastEntryWithin(offsetIndex, { lastOffset: Offset(upTo - 1), position: endMax }, baseOffset)
+  const end = entryFor(offsetIndex, Offset(upTo - 1), baseOffset, endMax)
   if (end === undefined || end.position - position < SLICE_BYTES_MIN) return undefined
   const length = end.position - position
   const next = Buffer.allocUnsafe(BATCH_HEADER_BYTES)

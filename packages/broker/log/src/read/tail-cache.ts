@@ -32,6 +32,7 @@ export interface CachedBatch {
   readonly source: Buffer
   readonly at: number
   readonly sizeBytes: number
+  /** If the batch follows an offset gap, this is the start of the gap. */
   readonly baseOffset: Offset
   readonly nextOffset: Offset
 }

@@ -8,6 +8,7 @@ import { LEADER_EPOCH_FILE, offsetFileName, SNAPSHOT_SUFFIX } from '../layout.ts
 import { LeaderEpochCache } from '../leader-epoch-cache.ts'
 import { isCompacted, isTiered, type LogConfig } from '../log-config.ts'
 import { activeSegment, logName, type LogServices, type LogState } from '../log-state.ts'
+import { loadMirrorHistory } from '../mirror/history-file.ts'
 import { loadProducersAndAborted } from '../producers/load-producers.ts'
 import { ProducerStateManager } from '../producers/producer-state-manager.ts'
 import { TailCache } from '../read/tail-cache.ts'
@@ -37,7 +38,7 @@ export interface LoadOptions {
 }
 
 const START = Offset(0)
-const NOTHING: DirectoryContent = { segments: [], snapshots: [] }
+const NOTHING: DirectoryContent = { segments: [], snapshots: [], hasMirrorHistory: false }
 /** If opening a log takes longer than this, the broker logs an info message. */
 const SLOW_MS = 1_000
 
@@ -54,9 +55,12 @@ export async function loadLog(services: LogServices, options: LoadOptions): Prom
   if (content.segments.length > 0) await identifyDirectory(place, services)
   const saved = options.isNew ? [] : await loadEpochs(services, directory)
   const epochs = new LeaderEpochCache(saved)
-  const segments = await openSegments(services, content, { ...options, epochs })
+  const mirrorHistory = content.hasMirrorHistory ? await loadMirrorHistory(services, directory) : undefined
+  const compacted = options.compacted || content.hasMirrorHistory
+  const segments = await openSegments(services, content, { ...options, compacted, epochs })
   if (saved === undefined) await rebuildEpochs(services, segments, { ...options, epochs })
   const state = await assemble(services, segments, { ...options, ...place, epochs })
+  state.mirrorHistory = mirrorHistory
   epochs.truncateFromEnd(state.logEndOffset)
   epochs.truncateFromStart(state.logStartOffset)
   state.epochsChanged = formatEpochCheckpoint(epochs.entries) !== formatEpochCheckpoint(saved ?? [])
@@ -227,6 +231,7 @@ async function assemble(
     closing: [],
     obsolete: [],
     epochs: options.epochs,
+    mirrorHistory: undefined,
     producers: new ProducerStateManager(),
     tail: new TailCache(),
     logStartOffset,

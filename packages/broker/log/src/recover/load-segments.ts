@@ -8,6 +8,7 @@ import {
   CLEANED_SUFFIX,
   DELETED_SUFFIX,
   LOG_SUFFIX,
+  MIRROR_HISTORY_FILE,
   OFFSET_INDEX_SUFFIX,
   offsetFileName,
   parseOffsetFileName,
@@ -30,6 +31,7 @@ export interface DirectoryContent {
   readonly segments: Segment[]
   /** End offsets of the producer snapshots, ascending. */
   readonly snapshots: number[]
+  readonly hasMirrorHistory: boolean
 }
 
 /**
@@ -64,7 +66,7 @@ export async function loadSegments(
   const segments = await Promise.all(
     bases.map((baseOffset) => statSegment(services, directory, { baseOffset: Offset(baseOffset), names: present }))
   )
-  return { segments, snapshots }
+  return { segments, snapshots, hasMirrorHistory: present.has(MIRROR_HISTORY_FILE) }
 }
 
 /**

@@ -86,6 +86,20 @@ describe('a log dir whose disk is nearly full', () => {
     await logs.close()
   })
 
+  test('removes the files of a log that was deleted just before space ran low', async () => {
+    const { disk, time, log, logs } = await onDisk(reservedBytes * 3, { 'file.delete.delay.ms': 60_000 })
+    append(log, ['some value'])
+    await flushed(log)
+    const deleted = async () => (await disk.list('/data')).filter((name) => name.endsWith('-delete'))
+    await logs.delete(orders.topicId, orders.partition)
+    await nextLook(time)
+    expect(await deleted()).toHaveLength(1)
+    disk.room = () => 1
+    await nextLook(time)
+    expect(await deleted()).toEqual([])
+    await logs.close()
+  })
+
   test('applies retention immediately', async () => {
     const { disk, time, log, logs } = await onDisk(reservedBytes * 3, { 'segment.bytes': 100, 'retention.bytes': 200 })
     for (let count = 0; count < 10; count++) append(log, ['some value'])

@@ -291,3 +291,31 @@ describe('a producer snapshot', () => {
     }
   })
 })
+
+describe('after a failover at offset 10, a producer whose last copied sequence is 4', () => {
+  function failedOver() {
+    const states = new ProducerStateManager()
+    states.append(batch(4), at(9))
+    return states
+  }
+  const isAccepted = (states: ProducerStateManager, produced: ProducedBatch) => states.check(produced, 0, 10).ok
+
+  test('may skip the sequence numbers that were lost, but only once', () => {
+    const states = failedOver()
+    expect(states.check(batch(20), 0, 10)).toEqual({ ok: true, value: undefined })
+    expect(isAccepted(states, batch(20, { epoch: 1 }))).toBe(true)
+    states.append(batch(20), at(10))
+    expect([isAccepted(states, batch(21)), isAccepted(states, batch(22))]).toEqual([true, false])
+  })
+
+  test('is still recognized when it retries, and cannot go back', () => {
+    expect(failedOver().check(batch(4), 0, 10)).toMatchObject({ value: { lastOffset: 9 } })
+    expect(isAccepted(failedOver(), batch(3))).toBe(false)
+  })
+
+  test('cannot skip a batch that it is about to retry', () => {
+    const states = failedOver()
+    states.postpone(batch(20), 10)
+    expect([isAccepted(states, batch(21)), isAccepted(states, batch(20))]).toEqual([false, true])
+  })
+})

@@ -1,4 +1,14 @@
-import { BrokerEpoch, invariant, type BrokerId, type LeaderEpoch, type Offset, type PartitionEpoch } from '@gregor/base'
+import {
+  BrokerEpoch,
+  invariant,
+  type BrokerId,
+  type LeaderEpoch,
+  type Offset,
+  type PartitionEpoch,
+  isBarelyEnough,
+  isEnoughInSync,
+  type SiteRule
+} from '@gregor/base'
 import type { IsrChangeOutcome, IsrMember } from '@gregor/controller'
 import type { DiskSpaceState } from '@gregor/log'
 import { FollowerProgress } from './follower-progress.ts'
@@ -43,6 +53,8 @@ export class LeaderState {
   #requiredReplicas: number
   /** The high watermark waits for these followers. They are either in the maximal ISR or about to join it. */
   #gating: FollowerProgress[] = []
+  /** What `min.insync.racks` requires, if anything. Every check of `min.insync.replicas` also applies this rule. */
+  sites: SiteRule | undefined
   readonly isr: IsrState
   readonly leaderEpoch: LeaderEpoch
   /**
@@ -50,7 +62,7 @@ export class LeaderState {
    * offset. The leader does not know the full committed range until the high watermark reaches this offset. Likewise, a
    * follower is not guaranteed to have all committed records until it reaches this offset. (P12, KIP-207)
    */
-  readonly epochStartOffset: Offset
+  epochStartOffset: Offset
 
   constructor(self: BrokerId, leadership: Leadership, position: LogPosition) {
     this.#self = self
@@ -71,6 +83,10 @@ export class LeaderState {
     return Math.min(minInsyncReplicas, this.#requiredReplicas)
   }
 
+  #isEnough(members: readonly BrokerId[], minInsyncReplicas: number): boolean {
+    return isEnoughInSync(members, this.neededInSync(minInsyncReplicas), this.sites)
+  }
+
   get requiredReplicas(): number {
     return this.#requiredReplicas
   }
@@ -89,6 +105,13 @@ export class LeaderState {
     this.#requiredReplicas = leadership.requiredReplicas ?? leadership.replicas.length
     this.#trackFollowers(position)
     return true
+  }
+
+  /** Forgets the progress of all followers, because records are being removed from the end of a mirror's log. */
+  restartAt(position: LogPosition): void {
+    this.epochStartOffset = position.logEndOffset
+    this.#followers.clear()
+    this.#trackFollowers(position)
   }
 
   /** Whether all committed records are below the high watermark. If not, the latest offset is unknown. (P12, B20) */
@@ -121,23 +144,24 @@ export class LeaderState {
     return low
   }
 
-  /** Whether the ISR is smaller than min.insync.replicas. The setting is capped at the replication factor. */
+  /** Whether the ISR is below min.insync.replicas, capped at the replication factor, or below min.insync.racks. */
   isUnderMinIsr(minInsyncReplicas: number): boolean {
-    return this.isr.current.length < this.neededInSync(minInsyncReplicas)
+    return !this.#isEnough(this.isr.current, minInsyncReplicas)
   }
 
   /**
-   * Whether fewer than min.insync.replicas members of the ISR were connected during the last `graceMs`. If so, a write
+   * Whether too few members of the ISR were connected during the last `graceMs`. If so, a write
    * with acks=all is certain to time out. The ISR may still list the disconnected members, because the controller may
    * be down or may not have removed them yet.
    */
   isOutOfReach(minInsyncReplicas: number, nowMs: number, graceMs: number): boolean {
-    let reached = 0
+    let reached = this.isr.current
     for (const broker of this.isr.current) {
       const follower = this.#followers.get(broker)
-      if (follower === undefined || follower.attached || nowMs - follower.detachedMs <= graceMs) reached++
+      if (follower === undefined || follower.attached || nowMs - follower.detachedMs <= graceMs) continue
+      reached = reached.filter((other) => other !== broker)
     }
-    return reached < this.neededInSync(minInsyncReplicas)
+    return !this.#isEnough(reached, minInsyncReplicas)
   }
 
   /**
@@ -150,8 +174,9 @@ export class LeaderState {
     return this.isr.current.every((broker) => this.#followers.get(broker)?.attached ?? true)
   }
 
+  /** Whether writes are accepted, but would be rejected after the loss of a single replica. */
   isAtMinIsr(minInsyncReplicas: number): boolean {
-    return this.isr.current.length === this.neededInSync(minInsyncReplicas)
+    return isBarelyEnough(this.isr.current, this.neededInSync(minInsyncReplicas), this.sites)
   }
 
   isUnderReplicated(): boolean {
@@ -189,7 +214,7 @@ export class LeaderState {
   ): IsrProposal | undefined {
     if (this.isr.proposal !== undefined) return undefined
     const staying = this.isr.current.filter((broker) => !lost.includes(broker))
-    if (staying.length === this.isr.current.length || staying.length < this.neededInSync(minInsyncReplicas)) {
+    if (staying.length === this.isr.current.length || !this.#isEnough(staying, minInsyncReplicas)) {
       return undefined
     }
     return this.#propose('shrink', staying, this.#membersOf(staying, brokers, self))
@@ -200,8 +225,8 @@ export class LeaderState {
    * accept writes without the leader.
    */
   isOutnumbered(lost: readonly BrokerId[], minInsyncReplicas: number): boolean {
-    const needed = this.neededInSync(minInsyncReplicas)
-    return needed > 1 && lost.length >= needed && lost.length === this.isr.current.length - 1
+    if (lost.length !== this.isr.current.length - 1) return false
+    return !this.#isEnough([this.#self], minInsyncReplicas) && this.#isEnough(lost, minInsyncReplicas)
   }
 
   /** Makes the high watermark wait for a nearly in-sync follower. Returns true if this call started the wait. */
@@ -255,13 +280,21 @@ export class LeaderState {
     self: IsrMember
   ): readonly IsrMember[] {
     const others = this.isr.current.filter((broker) => broker !== this.#self)
-    const leaves = room === 'full' && others.length >= this.neededInSync(minInsyncReplicas)
+    const leaves = room === 'full' && this.#isEnough(others, minInsyncReplicas)
     return this.#membersOf(leaves ? others : this.isr.current, brokers, self)
   }
 
   /** A cheap precheck for `proposeExpand`. It runs on every acknowledgement. */
   mayWantToJoin(broker: BrokerId): boolean {
     return this.isr.proposal === undefined && !this.isr.current.includes(broker)
+  }
+
+  /**
+   * Whether this leader would commit records with the ISR of a response, although the controller considers that ISR too
+   * small and keeps other replicas eligible. The leader has then not yet received a higher minimum or a changed rack.
+   */
+  hasOutdatedMinimum({ isr, elr }: IsrChangeOutcome, minInsyncReplicas: number): boolean {
+    return elr.length > 0 && this.#isEnough(isr, minInsyncReplicas)
   }
 
   applyOutcome(outcome: IsrChangeOutcome, { nowMs }: Pick<LogPosition, 'nowMs'>): ReturnType<IsrState['applyOutcome']> {

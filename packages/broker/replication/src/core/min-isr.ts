@@ -14,9 +14,15 @@ export function explainMinIsr(
     .filter((broker) => leader.follower(broker)?.attached === false)
     .map((broker) => `in-sync broker ${broker} is not connected`)
   return (
-    `${context.where}: in-sync replicas are [${leader.isr.current.join(', ')}], min.insync.replicas is ${needed}; ` +
+    `${context.where}: in-sync replicas are [${leader.isr.current.join(', ')}], min.insync.replicas is ${needed}${describeSites(leader)}; ` +
     [...absent, ...silent].join(', ')
   )
+}
+
+function describeSites({ sites, isr }: LeaderState): string {
+  if (sites === undefined) return ''
+  const inSync = [...new Set(isr.current.flatMap((broker) => sites.siteOf(broker) ?? []))]
+  return `; in-sync sites are [${inSync.join(', ')}], min.insync.racks is ${sites.needed}`
 }
 
 function describeAbsence(leader: LeaderState, broker: BrokerId, nowMs: number): string {

@@ -1,4 +1,5 @@
 import type { BrokerId, Offset } from '@gregor/base'
+import type { FollowerReads } from '../types.ts'
 import type { LeaderState } from './leader-state.ts'
 
 /**
@@ -9,8 +10,12 @@ import type { LeaderState } from './leader-state.ts'
 export function nearestFollower(
   leader: LeaderState,
   offset: Offset,
-  isNear: (broker: BrokerId) => boolean
+  { isNear, isInSite }: FollowerReads
 ): BrokerId | undefined {
+  return furthestAhead(leader, offset, isNear) ?? (isInSite && furthestAhead(leader, offset, isInSite))
+}
+
+function furthestAhead(leader: LeaderState, offset: Offset, isNear: FollowerReads['isNear']): BrokerId | undefined {
   let nearest: BrokerId | undefined
   let furthest = -1
   for (const broker of leader.isr.current) {

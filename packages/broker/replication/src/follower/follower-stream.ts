@@ -9,6 +9,7 @@ import { isAdding } from '../core/moves.ts'
 import { DeferredTask } from '../scheduling/deferred-task.ts'
 import type { IsolationWatch } from '../isr/isolation-watch.ts'
 import { Liveness } from '../liveness.ts'
+import type { Adoption } from '../mirror/share-history.ts'
 import type { FollowStream, OpenFollowStream } from '../ports.ts'
 import type { Partition } from '../partition.ts'
 import { Following } from './following.ts'
@@ -233,12 +234,15 @@ export class FollowerStream {
     this.#attempts = 0
     this.#liveness?.heard()
     if (message.isCutOff) this.#host.isolation.leaderIsCutOff()
-    if (message.sentMicros > 0) this.#noteLeaderTime(message.sentMicros)
+    if (message.sentMicros > 0) this.#noteLeaderTime(message)
     for (const push of message.push) this.#onPush(push)
   }
 
-  #noteLeaderTime(sentMicros: number): void {
-    this.#leaderClockOffsetMs = sentMicros / 1000 - this.#host.context.clock.monotonicMs()
+  #noteLeaderTime({ sentMicros, roundTripMicros }: LeaderMessage): void {
+    const { clock, detector } = this.#host.context
+    const nowMs = clock.monotonicMs()
+    this.#leaderClockOffsetMs = sentMicros / 1000 - nowMs
+    if (roundTripMicros > 0) detector.measured(this.leader, roundTripMicros / 1000, nowMs)
     if (this.#echoPhase !== 'none') return
     this.#echoPhase = 'due'
     this.#flush.ask()
@@ -254,6 +258,10 @@ export class FollowerStream {
     if (push.leaderEpoch !== following.leaderEpoch) return
     const { partition } = following
     if (push.resetTo !== undefined) return this.#truncate(following, { kind: 'reset', offset: Offset(push.resetTo) })
+    if (push.mirrorHistory !== undefined) {
+      const offset = Offset(push.logStartOffset)
+      return this.#truncate(following, { kind: 'adopt-history', offset, sent: push.mirrorHistory })
+    }
     if (push.afterTier !== undefined) {
       // Wait until the local metadata shows that the topic is tiered. Otherwise, the skipped records would count as
       // deleted.
@@ -302,7 +310,7 @@ export class FollowerStream {
     if (isAdding(image.reassignment(topicId, index), self.brokerId)) meters.reassignmentBytesIn.inc(bytes)
   }
 
-  #truncate(following: Following, truncation: Truncation | AfterTier): void {
+  #truncate(following: Following, truncation: Truncation | AfterTier | Adoption): void {
     following.phase = 'truncating'
     truncate(following.partition, truncation, this.#host.context.logger).then(
       () => {

@@ -1,6 +1,7 @@
 import { LeaderEpoch, NO_EPOCH, ok, type Result } from '@gregor/base'
 import type { PartitionLog } from '@gregor/log'
 import type { AcknowledgeInput, FollowPartitionInput, Push } from '@gregor/rpc'
+import { lastTermId } from '../mirror/terms.ts'
 import type { Partition } from '../partition.ts'
 import { gather, type GatheredParts } from './gather-parts.ts'
 
@@ -54,6 +55,7 @@ export class Following {
       logStartOffset: log.savedStartOffset,
       flushedOffset: this.partition.durableOffset,
       acknowledgesLogStart: true,
+      mirrorTerm: lastTermId(log.mirror.history),
       lacksRoom: this.#isLowOnSpace
     }
   }

@@ -1,6 +1,7 @@
 import { LeaderEpoch, type Logger, Offset } from '@gregor/base'
 import type { Push } from '@gregor/rpc'
 import type { Truncation } from '../core/divergence.ts'
+import { adoptHistory, type Adoption } from '../mirror/share-history.ts'
 import type { Partition } from '../partition.ts'
 
 /** The log starts at `offset`, but the records in the range described by `prefix` exist only in tiered storage. */
@@ -11,7 +12,12 @@ export interface AfterTier {
 }
 
 /** Truncates a follower's log while holding exclusive access. The follower can then resume replication. */
-export function truncate(partition: Partition, truncation: Truncation | AfterTier, logger: Logger): Promise<void> {
+export function truncate(
+  partition: Partition,
+  truncation: Truncation | AfterTier | Adoption,
+  logger: Logger
+): Promise<void> {
+  if (truncation.kind === 'adopt-history') return adoptHistory(partition, truncation, logger)
   if (truncation.kind === 'after-tier') return restartAfterTier(partition, truncation, logger)
   const { kind, offset } = truncation
   const { name, openLog: log, state } = partition

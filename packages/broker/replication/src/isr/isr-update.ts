@@ -1,5 +1,6 @@
 import type { PartitionIndex, TopicId } from '@gregor/base'
 import type { IsrChange, IsrChangeOutcome } from '@gregor/controller'
+import type { LogConfig } from '@gregor/log'
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import type { ReplicationContext } from '../context.ts'
 import type { IsrProposal } from '../core/isr-state.ts'
@@ -11,6 +12,7 @@ export interface ProposingPartition {
   readonly index: PartitionIndex
   readonly name: string
   readonly leader: LeaderState | undefined
+  readonly settings: LogConfig
   isrDecided(result: 'applied' | 'refused'): void
 }
 
@@ -41,12 +43,15 @@ export class IsrUpdate implements AlterPartitionItem {
 
   answered(outcome: IsrChangeOutcome, level: 'debug' | 'info'): number | undefined {
     const { logger, meters, clock, limits } = this.#context
-    const { name: partition } = this.#partition
+    const { name: partition, settings } = this.#partition
     const { isr } = this.#leader
     const from = isr.current
     if (outcome.errorCode !== ErrorCode.NONE) {
       const fields = { partition, wanted: this.#proposal.isr, error: errorInfo(outcome.errorCode).name }
       logger[level](fields, 'The controller did not change the ISR')
+    } else if (this.#leader.hasOutdatedMinimum(outcome, settings['min.insync.replicas'])) {
+      // The proposal stays pending until the metadata delivers the new minimum and then the new ISR.
+      return limits.isrRetryMs
     }
     const result = this.#leader.applyOutcome(outcome, { nowMs: clock.monotonicMs() })
     if (result === 'undecided') return limits.isrRetryMs

@@ -20,7 +20,12 @@ export function lostAmong(context: ReplicationContext, leader: LeaderState, repl
   return replicas.filter((broker) => {
     const expectedMs = leader.follower(broker)?.expectedMs
     if (expectedMs === undefined) return false
-    return contacts.isLost(broker, { expectedMs, nowMs, slowness: detector.slowness(broker, nowMs) })
+    // Moving the clock back extends both of the timeouts in `isLost` by the follower's distance.
+    return contacts.isLost(broker, {
+      expectedMs,
+      nowMs: nowMs - detector.marginMs(broker),
+      slowness: detector.slowness(broker, nowMs)
+    })
   })
 }
 
@@ -35,7 +40,8 @@ export function isolationOf(context: ReplicationContext, { topicId, index, leade
   const nowMs = clock.monotonicMs()
   const electable = [...leader.isr.maximal, ...(image.partition(topicId, index)?.elr ?? [])]
   const lost = lostAmong(context, leader, electable).filter(
-    (broker) => silenceMs >= CONTROLLER_LOST_MS * graceFactor(detector.slowness(broker, nowMs))
+    (broker) =>
+      silenceMs >= CONTROLLER_LOST_MS * graceFactor(detector.slowness(broker, nowMs)) + detector.marginMs(broker)
   )
   if (lost.length === 0) return undefined
   return lost.some((broker) => contacts.isCut(broker)) ? 'cut-off' : 'alone'

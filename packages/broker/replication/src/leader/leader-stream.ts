@@ -2,10 +2,11 @@ import { BrokerEpoch, invariant, Offset, PartitionIndex, TopicId, type BrokerId 
 import type { Acknowledge, FollowerMessage, FollowPartition, PushInput, StreamEnd } from '@gregor/rpc'
 import type { ReplicationContext } from '../context.ts'
 import type { ContactEnd } from '../core/follower-contacts.ts'
-import { RoundTrip } from '../core/round-trip.ts'
+import { RoundTrip } from '@gregor/rpc'
 import type { HostedPartitions } from '../hosted-partitions.ts'
 import type { IsolationWatch } from '../isr/isolation-watch.ts'
 import { Liveness } from '../liveness.ts'
+import { historyToSend } from '../mirror/share-history.ts'
 import type { LeadStream } from '../ports.ts'
 import type { Partition } from '../partition.ts'
 import { admit, type Admission } from './admission.ts'
@@ -126,10 +127,21 @@ export class LeaderStream {
     if (this.#brokerEpoch < 0) return this.#break(`follower ${this.follower} did not send its broker epoch`)
     if (message.brokerEpoch > 0 && !this.#host.introduce(this)) return this.close()
     this.#isIntroduced = true
+    if (message.brokerEpoch > 0) this.#updateBrokerEpochs()
     this.#noteContact(message)
     for (const handle of message.unfollow) this.#unfollow(handle)
     for (const request of message.follow) this.#follow(request)
     for (const acknowledge of message.acknowledge) if (!this.#ended) this.#acknowledge(acknowledge)
+  }
+
+  /** A follower that registers again keeps its stream. It can join an ISR only with its current epoch (KIP-903). */
+  #updateBrokerEpochs(): void {
+    for (const { partition } of this.#sessions.values()) {
+      const progress = partition.leader?.follower(this.follower)
+      if (progress === undefined || progress.brokerEpoch === this.#brokerEpoch) continue
+      progress.brokerEpoch = this.#brokerEpoch
+      partition.followerProgressed(this.follower)
+    }
   }
 
   /** Followers on an older version cannot confirm receipt, so any message from them counts as contact. */
@@ -139,9 +151,12 @@ export class LeaderStream {
       this.#send(undefined, 2)
     }
     if (this.#echoes && echoMicros === 0) return
-    const { clock, contacts } = this.#host.context
+    const { clock, contacts, detector } = this.#host.context
     const nowMs = clock.monotonicMs()
-    if (this.#echoes) this.#roundTrip.note(nowMs - echoMicros / 1000, nowMs)
+    if (this.#echoes) {
+      this.#roundTrip.note(nowMs - echoMicros / 1000, nowMs)
+      detector.measured(this.follower, this.#roundTrip.ms, nowMs)
+    }
     const isFirst = this.#confirmedMs === undefined
     this.#confirmedMs = nowMs
     if (!isFirst) return
@@ -201,6 +216,8 @@ export class LeaderStream {
     const place = { highWatermark: log?.highWatermark ?? 0, logStartOffset: log?.logStartOffset ?? 0 }
     const push = { handle, session, leaderEpoch: partition.state.leaderEpoch, ...place }
     if (verdict.kind === 'diverged') this.#pusher.say({ ...push, divergence: verdict.divergence })
+    else if (verdict.kind === 'other-history')
+      this.#pusher.say({ ...push, mirrorHistory: historyToSend(partition.openLog) })
     else if (verdict.kind === 'reset')
       restartFollower(partition.openLog, (restart) => this.#pusher.say({ ...push, ...restart }))
     else this.#pusher.say({ ...push, errorCode: verdict.errorCode })
@@ -278,7 +295,8 @@ export class LeaderStream {
     this.#liveness.sent()
     const sentMicros = this.#echoes ? Math.max(1, Math.round(this.#host.context.clock.monotonicMs() * 1000)) : 0
     const isCutOff = this.#host.isolation.asLeader === 'cut-off'
-    this.#stream.send({ push: push ?? [], heartbeat: push === undefined, sentMicros, isCutOff }, bytes)
+    const roundTripMicros = Math.round(this.#roundTrip.ms * 1000)
+    this.#stream.send({ push: push ?? [], heartbeat: push === undefined, sentMicros, isCutOff, roundTripMicros }, bytes)
   }
 
   #break(message: string, cause: ContactEnd['cause'] = 'closed'): void {

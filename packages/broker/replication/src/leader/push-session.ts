@@ -1,12 +1,14 @@
 import { Offset, type LeaderEpoch } from '@gregor/base'
 import type { PushInput } from '@gregor/rpc'
 import { PushWindow } from '../core/push-window.ts'
+import { historyToSend } from '../mirror/share-history.ts'
 import type { FollowerSession, Partition } from '../partition.ts'
 import type { PushParts } from './push-parts.ts'
 
 export interface SessionOwner {
   wake(session: PushSession): void
   wakeForHighWatermark(session: PushSession): void
+  say(push: PushInput): void
   /** Called when the session has ended and nothing more will be sent for it. */
   dropped(session: PushSession): void
 }
@@ -71,6 +73,11 @@ export class PushSession implements FollowerSession {
 
   end(): void {
     if (!this.ended) this.#owner.dropped(this)
+  }
+
+  restart(): void {
+    if (!this.ended) this.#owner.say({ ...this.push({}), mirrorHistory: historyToSend(this.partition.openLog) })
+    this.end()
   }
 
   /** Whether anything remains to be sent to the follower. */

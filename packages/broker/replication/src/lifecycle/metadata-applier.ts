@@ -1,7 +1,9 @@
 import { type BrokerId, NO_BROKER } from '@gregor/base'
-import { ConfigResourceType } from '@gregor/config'
+import { ConfigResourceType, sharedDefault } from '@gregor/config'
 import type { LogIdentity, LogManager } from '@gregor/log'
 import {
+  changedMirrors,
+  changesLinks,
   isUncheckedSinceRecovery,
   type MetadataDelta,
   type PartitionImage,
@@ -48,9 +50,18 @@ export class MetadataApplier {
       for (const partition of partitions.ofTopic(id)) lifecycle.remove(partition)
     }
     if (delta.configs.some(({ type }) => type === RECOVERY_RESOURCE_TYPE)) this.#removeForgotten()
+    const linked = changesLinks(delta)
+      ? [...partitions.all()]
+      : changedMirrors(delta).flatMap((id) => [...partitions.ofTopic(id)])
+    const switched = linked.filter((one) => lifecycle.applyLinks(one))
+    // A delta can cover many entries. The high watermark must not advance with a new ISR and an old minimum, nor with
+    // an old ISR and a new minimum.
+    const reconfigured = this.#affectedBy(delta.configs)
+    for (const partition of reconfigured) lifecycle.reconfigure(partition)
     for (const { after } of delta.partitions) this.#applyPartition(after)
+    for (const partition of switched) lifecycle.changeSides(partition)
     if (this.#leftBehind.size > 0) this.#removeLeftBehind()
-    this.#applyConfigs(delta.configs)
+    for (const partition of reconfigured) partition.minimumChanged()
     for (const broker of delta.brokers) this.#applyBroker(broker)
   }
 
@@ -94,16 +105,15 @@ export class MetadataApplier {
     if (partition !== undefined) lifecycle.remove(partition)
   }
 
-  #applyConfigs(configs: MetadataDelta['configs']): void {
+  #affectedBy(configs: MetadataDelta['configs']): Partition[] {
     const topics = new Set<string>()
     let everyTopic = false
     for (const { type, name } of configs) {
       if (type === ConfigResourceType.topic) topics.add(name)
+      else if (type === sharedDefault.type) everyTopic = true
       else if (type === ConfigResourceType.broker && this.#concernsUs(name)) everyTopic = true
     }
-    if (topics.size === 0 && !everyTopic) return
-    const { lifecycle } = this.#ports
-    for (const partition of this.#partitionsOf(everyTopic ? undefined : topics)) lifecycle.reconfigure(partition)
+    return [...this.#partitionsOf(everyTopic ? undefined : topics)]
   }
 
   /** An empty name refers to the cluster-wide default for brokers. */
@@ -127,6 +137,7 @@ export class MetadataApplier {
     const isActive = context.brokers.isActive(broker)
     for (const { topicId, partition: index } of context.image.partitionsOf(broker)) {
       const partition = partitions.get(topicId, index)
+      if (partition !== undefined && partition.settings['min.insync.racks'] > 1) partition.minimumChanged()
       if (partition?.leader === undefined) continue
       // DeleteRecords does not wait for inactive brokers.
       if (!isActive) partition.completeDeletions()

@@ -11,6 +11,10 @@ import { isUncheckedSinceRecovery, type PartitionImage } from '@gregor/metadata'
 import { isRegistered, type ReplicationContext } from '../context.ts'
 import type { HostedPartitions } from '../hosted-partitions.ts'
 import type { LeaderStreams } from '../leader/leader-streams.ts'
+import { mirrorPreparationOf } from '../mirror/prepare-leader.ts'
+import { followsSourceRetention, readOnlyMirrorOf, withoutRetention } from '../mirror/read-only.ts'
+import { rewriteAsLeader } from '../mirror/rewrite.ts'
+import { lastTermEpoch } from '../mirror/terms.ts'
 import { Partition, type PartitionHost, type PartitionPorts } from '../partition.ts'
 import { DamagedReplicas } from './damaged-replicas.ts'
 import { EmptyLeaders } from './empty-leaders.ts'
@@ -112,7 +116,31 @@ export class PartitionLifecycle implements PartitionHost {
   }
 
   reconfigure(partition: Partition): void {
-    partition.reconfigure(this.#ports.topicSettings(partition.identity.topic))
+    partition.reconfigure(this.#settingsOf(partition.identity))
+  }
+
+  /** Applies a change of the links. Returns true if the partition has become read-only or writable. */
+  applyLinks(partition: Partition): boolean {
+    const wasMirror = partition.mirror !== undefined
+    partition.mirror = readOnlyMirrorOf(this.#context.image, partition.topicId)
+    const isMirror = partition.mirror !== undefined
+    if ((wasMirror || isMirror) && this.#settingsOf(partition.identity) !== partition.settings)
+      this.reconfigure(partition)
+    return wasMirror !== isMirror
+  }
+
+  /** Prepares the log of a leader whose topic has become read-only or writable in the middle of a leader epoch. */
+  changeSides(partition: Partition): void {
+    if (partition.leader === undefined || partition.isRewriting) return
+    const preparation = mirrorPreparationOf(this.#context, partition) ?? (async () => {})
+    rewriteAsLeader(this.#context, partition, preparation).catch((error: unknown) =>
+      this.logFailed(partition, asError(error))
+    )
+  }
+
+  #settingsOf({ topic, topicId }: LogIdentity): LogConfig {
+    const settings = this.#ports.topicSettings(topic)
+    return followsSourceRetention(this.#context.image, topicId) ? withoutRetention(settings) : settings
   }
 
   /** Begins applying the role and the ISR from the metadata to a partition. */
@@ -130,8 +158,10 @@ export class PartitionLifecycle implements PartitionHost {
   }
 
   /** Whether this broker stays the leader in the next epoch and can continue without interruption. */
-  #continuesLeading({ leader, metadata, log, busy }: Partition): boolean {
-    return leader?.leaderEpoch === metadata.leaderEpoch - 1 && busy === undefined && log?.failure === undefined
+  #continuesLeading(partition: Partition): boolean {
+    const { leader, metadata, log, busy } = partition
+    const isNext = leader?.leaderEpoch === metadata.leaderEpoch - 1 && busy === undefined && log?.failure === undefined
+    return isNext && mirrorPreparationOf(this.#context, partition) === undefined
   }
 
   /** Asks the controller to remove an unusable replica from the ISR and to elect another leader. */
@@ -149,6 +179,8 @@ export class PartitionLifecycle implements PartitionHost {
   logFreed(partition: Partition): void {
     const opened = this.#openings.delete(partition)
     this.settle(partition)
+    // Follow requests wait while the leader of a mirror removes records.
+    if (partition.leader !== undefined) this.#ports.leaderStreams.roleChanged(partition)
     if (opened) this.#maybeSettled()
   }
 
@@ -169,13 +201,14 @@ export class PartitionLifecycle implements PartitionHost {
   }
 
   #create(metadata: PartitionImage, { isNew }: { readonly isNew: boolean }): Partition {
-    const { partitions, topicSettings } = this.#ports
+    const { partitions } = this.#ports
     const { topicId, topic, partition: index } = metadata
     // Resolving the settings is the most expensive part here, and all partitions of a topic share them.
     const [sibling] = partitions.ofTopic(topicId)
-    const settings = sibling?.settings ?? topicSettings(topic)
     const identity = { topicId, topic, partition: index }
+    const settings = sibling?.settings ?? this.#settingsOf(identity)
     const partition = new Partition(this.#partitionPorts, { identity, settings, metadata, isNew })
+    partition.mirror = readOnlyMirrorOf(this.#context.image, topicId)
     partitions.add(partition)
     const deleting = this.#deleting.get(partition.name)
     if (deleting !== undefined) void partition.exclusively(() => deleting)
@@ -206,7 +239,11 @@ export class PartitionLifecycle implements PartitionHost {
     if (step !== 'lead') return this.#prepare(partition, step)
     const { lastEpoch } = log
     const { leaderEpoch } = partition.metadata
-    if (lastEpoch < leaderEpoch) return partition.becomeLeader()
+    // A promotion appends abort markers before the leadership begins.
+    if (lastEpoch < leaderEpoch || lastTermEpoch(log.mirror.history) === leaderEpoch) {
+      const preparation = mirrorPreparationOf(this.#context, partition)
+      return preparation === undefined ? partition.becomeLeader() : this.#prepare(partition, preparation)
+    }
     const reason = `its log already has records of epoch ${lastEpoch}, so it must not lead in epoch ${leaderEpoch}`
     partition.becomeOffline(reason, 'error')
   }

@@ -1,6 +1,7 @@
 import type { Gauge, Metrics } from '@gregor/base'
 import type { MetadataImage } from '@gregor/metadata'
 import { isUnderReplicated } from '../core/moves.ts'
+import { keepBlockedOffsets } from './blocked-offsets.ts'
 import { keepFollowerGauges } from './follower-gauges.ts'
 import type { LeaderStreams } from '../leader/leader-streams.ts'
 import { replicationMetrics } from './replication-metrics.ts'
@@ -19,8 +20,9 @@ export interface GaugeSources extends PartitionGaugeSources {
 export function keepGauges(metrics: Metrics, sources: GaugeSources): void {
   keepCounts(metrics, sources)
   keepRates(metrics, sources.throttles)
-  keepFollowerGauges(metrics, sources.partitions, sources.leaderStreams)
+  keepFollowerGauges(metrics, sources, sources.leaderStreams)
   keepPartitionGauges(metrics, sources)
+  keepBlockedOffsets(metrics, sources.partitions)
 }
 
 function keepCounts(metrics: Metrics, { partitions, image, timeouts }: GaugeSources): void {

@@ -30,7 +30,7 @@ export const replicationMetrics = defineMetrics({
   underMinIsrPartitionCount: {
     name: 'kafka_server_replicamanager_underminisrpartitioncount',
     type: 'gauge',
-    help: 'Partitions that this broker leads and that have fewer in-sync replicas than min.insync.replicas. They reject writes with acks=all.'
+    help: 'Partitions that this broker leads and whose in-sync replicas are below min.insync.replicas or min.insync.racks. They reject writes with acks=all.'
   },
   atMinIsrPartitionCount: {
     name: 'kafka_server_replicamanager_atminisrpartitioncount',
@@ -195,10 +195,22 @@ export const replicationMetrics = defineMetrics({
     help: 'Number of records between the last stable offset and the high watermark. These records are held back by open transactions. Reported by the leader.',
     labels: byPartition
   },
+  blockedOffset: {
+    name: 'gregor_replication_blocked_offset',
+    type: 'gauge',
+    help: 'The last stable offset of a partition in which an open transaction blocks read_committed consumers. Each leader reports the 100 partitions that have been blocked at the same offset for the longest time, regardless of metrics.partitions.max.',
+    labels: byPartition
+  },
   followerLag: {
     name: 'gregor_replication_follower_lag_records',
     type: 'gauge',
     help: 'Largest lag of a follower, in records, among the partitions that this broker leads.',
+    labels: ['follower']
+  },
+  followerExistingLag: {
+    name: 'gregor_replication_follower_existing_lag_records',
+    type: 'gauge',
+    help: 'Like gregor_replication_follower_lag_records, but without the replicas that are being added by a reassignment.',
     labels: ['follower']
   },
   windowBytes: {

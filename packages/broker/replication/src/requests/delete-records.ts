@@ -3,6 +3,7 @@ import { ErrorCode } from '@gregor/protocol'
 import type { ReplicationContext } from '../context.ts'
 import { OffsetWaits } from '../core/offset-waits.ts'
 import type { Led, HostedPartitions } from '../hosted-partitions.ts'
+import { mayBeStalePurge } from '../mirror/stale-purges.ts'
 import type { DeleteRecordsOutcome, Replicas } from '../types.ts'
 import type { Timeouts } from '../scheduling/timeouts.ts'
 
@@ -28,11 +29,13 @@ export class RecordDeleter {
   }
 
   /** Resolves when no live replica has records below the offset. The timeout does not apply to the local write. */
-  readonly deleteRecords: Replicas['deleteRecords'] = async (entry, { timeoutMs }) => {
+  readonly deleteRecords: Replicas['deleteRecords'] = async (entry, { timeoutMs, isRetention = false }) => {
     const { context, partitions } = this.#ports
     const led = partitions.findLed(entry.topicId, entry.partition, NO_EPOCH)
     if (!led.ok) return refused(led.errorCode)
     const { log, partition, leader } = led
+    if (!isRetention && (partition.mirror !== undefined || mayBeStalePurge(context, entry)))
+      return refused(ErrorCode.POLICY_VIOLATION)
     if (!log.config['cleanup.policy'].includes('delete')) return refused(ErrorCode.POLICY_VIOLATION)
     const offset = entry.offset === HIGH_WATERMARK ? log.highWatermark : Offset(entry.offset)
     if (offset < 0 || offset > log.highWatermark) return refused(outOfRangeCode(led))

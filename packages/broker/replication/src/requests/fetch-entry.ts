@@ -3,6 +3,7 @@ import type { EpochEnd, PartitionLog } from '@gregor/log'
 import { ErrorCode } from '@gregor/protocol'
 import { nearestFollower } from '../core/nearest-follower.ts'
 import type { NotLed, HostedPartitions, Readable } from '../hosted-partitions.ts'
+import { isAheadOfMirror } from '../mirror/consumers.ts'
 import type { FetchEntry, FetchOutcome, FetchRequest } from '../types.ts'
 
 export const noRecords: Buffer = Buffer.alloc(0)
@@ -33,13 +34,15 @@ export function planFetch(
   const divergingEpoch = divergence(log, entry)
   const isInRange = entry.fetchOffset >= log.logStartOffset && entry.fetchOffset <= log.logEndOffset
   if (role.kind === 'leader') {
+    if (found.partition.mirror !== undefined && isAheadOfMirror(log, entry.fetchOffset, entry.lastFetchedEpoch)) {
+      return { kind: 'readable', found, limit: readableEnd(log, readCommitted), bytes: 0 }
+    }
     if (divergingEpoch !== undefined) return answer(fetched(log, noRecords, divergingEpoch))
     if (!isInRange) return answer(outOfRange(partitions, found, entry.fetchOffset))
     if (entry.fetchOffset < log.localStartOffset) return { kind: 'cold', found, limit: readableEnd(log, readCommitted) }
     // Do not redirect a fetch for a tiered offset, because the follower may already have deleted its local copy.
     const mayRedirect = entry.fetchOffset >= log.tierEndOffset
-    const nearest =
-      followerReads && mayRedirect ? nearestFollower(role, entry.fetchOffset, followerReads.isNear) : undefined
+    const nearest = followerReads && mayRedirect ? nearestFollower(role, entry.fetchOffset, followerReads) : undefined
     if (nearest !== undefined) return answer({ ...fetched(log, noRecords), preferredReplica: nearest })
   } else if (divergingEpoch !== undefined || !isInRange || entry.fetchOffset < log.localStartOffset) {
     return answer(askLeader(partitions, found))
@@ -99,6 +102,7 @@ export function outOfRange(partitions: HostedPartitions, found: Readable, offset
   if (role.kind === 'follower') return askLeader(partitions, found)
   // The segment has just been deleted locally, and the next fetch will find it in tiered storage (kafka#15631).
   if (offset >= log.logStartOffset && offset < log.localStartOffset) return fetched(log, noRecords)
+  if (offset > log.logEndOffset && partition.mirror !== undefined) return fetched(log, noRecords)
   if (offset > log.logEndOffset && !role.isInContact(partition.settings['min.insync.replicas'])) {
     return refusedFetch({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, leaderHint: undefined })
   }

@@ -1,5 +1,6 @@
-import { LeaderEpoch, Offset } from '@gregor/base'
+import { Offset } from '@gregor/base'
 import type { Led } from '../hosted-partitions.ts'
+import { startAfter } from '../mirror/terms.ts'
 import type { LedLog } from '../types.ts'
 import { readableEnd } from './fetch-entry.ts'
 
@@ -22,8 +23,11 @@ export function ledLogOf({ partition, leader, log }: Led): LedLog {
     bytesBetween: (from, to) => log.bytesBetween(Offset(Math.max(from, log.logStartOffset)), Offset(to)),
     divergedAt(epoch, endOffset) {
       const since = partition.leadingSinceEpoch
-      const startAfter = (earlier: number) => log.nextEpoch(LeaderEpoch(earlier))?.startOffset ?? log.logEndOffset
-      return epoch < since && endOffset > startAfter(since - 1) ? startAfter(epoch) : undefined
+      const { mirror, logEndOffset } = log
+      const endOf = (earlier: number): Offset => startAfter(mirror, earlier) ?? logEndOffset
+      // A mirror may have been cut, and have grown again before this broker became its leader.
+      const knownEnd = Math.min(endOf(since - 1), startAfter(mirror, epoch, { storedOnly: true }) ?? Infinity)
+      return epoch < since && endOffset > knownEnd ? endOf(epoch) : undefined
     },
     watch: (watcher) => partition.watch(watcher),
     unwatch: (watcher) => partition.fetches.delete(watcher)

@@ -1,8 +1,10 @@
 import { err, NO_EPOCH, Offset, ok, TimestampMs, type LeaderEpoch } from '@gregor/base'
 import { isTiered, type TimestampedOffset } from '@gregor/log'
+import { mirrorOf } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import type { ReplicationContext } from '../context.ts'
 import type { Led, HostedPartitions } from '../hosted-partitions.ts'
+import { endOfLatestEpoch } from '../mirror/consumers.ts'
 import {
   OffsetSpec,
   type EpochEndOutcome,
@@ -16,7 +18,7 @@ import { ledLogOf } from './led-log.ts'
 
 const NO_OFFSET = Offset(-1)
 const NO_TIMESTAMP = TimestampMs(-1)
-/** How long and how often ListOffsets polls while a new leader looks up its end offset in tiered storage. */
+/** How long and how often ListOffsets polls while a new leader prepares a tiered log or a mirror. */
 const ROLE_WAIT = { maxMs: 3000, stepMs: 20 }
 
 /** Serves queries about offsets, epochs and producers. Most queries require this broker to be the partition leader. */
@@ -82,7 +84,8 @@ export class PartitionQueries {
 
   #isAboutToLead({ topicId, partition: index }: ListOffsetEntry): boolean {
     const partition = this.#partitions.get(topicId, index)
-    if (partition?.state.role.kind !== 'none' || !isTiered(partition.settings)) return false
+    if (partition?.state.role.kind !== 'none') return false
+    if (!isTiered(partition.settings) && mirrorOf(this.#context.image, topicId) === undefined) return false
     return partition.metadata.leader === this.#context.self.brokerId
   }
 
@@ -109,8 +112,13 @@ export class PartitionQueries {
  * than all known epochs ends where the first known epoch starts. Either such an epoch had no records, or retention has
  * removed them. In both cases, a consumer has lost nothing unless it has read beyond that offset.
  */
-function epochEnd({ leader, log }: Led, asked: LeaderEpoch): Pick<EpochEndOutcome, 'leaderEpoch' | 'endOffset'> {
+function epochEnd(
+  { partition, leader, log }: Led,
+  asked: LeaderEpoch
+): Pick<EpochEndOutcome, 'leaderEpoch' | 'endOffset'> {
   const unknown = { leaderEpoch: NO_EPOCH, endOffset: NO_OFFSET }
+  const open = partition.mirror && endOfLatestEpoch(log, asked)
+  if (open !== undefined) return { leaderEpoch: open.epoch, endOffset: open.endOffset }
   // An epoch that has not started has no end offset.
   if (asked < 0 || asked > leader.leaderEpoch) return unknown
   const known = log.endOffsetForEpoch(asked)
@@ -120,9 +128,11 @@ function epochEnd({ leader, log }: Led, asked: LeaderEpoch): Pick<EpochEndOutcom
 }
 
 /** A new leader cannot report the latest offset until it knows what is committed. (KIP-207, B20) */
-function latest({ leader, log }: Led, readCommitted: boolean): ListOffsetOutcome {
+function latest(led: Led, readCommitted: boolean): ListOffsetOutcome {
+  const { partition, leader, log } = led
   if (!leader.knowsCommitted(log.highWatermark)) return withoutOffset(ErrorCode.OFFSET_NOT_AVAILABLE)
   const offset = readableEnd(log, readCommitted)
+  if (partition.mirror !== undefined) return at(led, offset)
   return { errorCode: ErrorCode.NONE, offset, timestampMs: NO_TIMESTAMP, leaderEpoch: leader.leaderEpoch }
 }
 

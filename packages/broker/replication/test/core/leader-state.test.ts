@@ -344,3 +344,36 @@ test('the min ISR error says how long each lagging replica has been out of sync 
     'orders-0: in-sync replicas are [1], min.insync.replicas is 2; broker 2 has been out of sync for 12 s (not connected), broker 3 has been out of sync for 12 s (catching up)'
   )
 })
+
+describe('min.insync.racks', () => {
+  /** Brokers 1 and 2 are in site a, and broker 3 is in site b. */
+  function acrossSites(isr: readonly Id[]): LeaderState {
+    const leader = leaderOf(isr)
+    leader.sites = { needed: 2, siteOf: (id) => (id === three ? 'b' : 'a') }
+    for (const id of [two, three]) attach(leader, id, 8)
+    return leader
+  }
+
+  test('P18: the high watermark stands still while the ISR is in one site', () => {
+    expect(acrossSites([one, three]).committedEnd(Offset(8), 2)).toBe(8)
+    const leader = acrossSites([one, two])
+    expect(leader.committedEnd(Offset(8), 2)).toBeUndefined()
+    expect(explainMinIsr(leader, { where: 't-0', minInsyncReplicas: 2, nowMs: 0 })).toContain(
+      'min.insync.replicas is 2; in-sync sites are [a], min.insync.racks is 2; broker 3 has been out of sync'
+    )
+  })
+
+  test('writes are rejected if the only follower in another site is disconnected, and it stays in the ISR', () => {
+    const leader = acrossSites([one, two, three])
+    expect(leader.isAtMinIsr(2)).toBe(true)
+    leader.follower(three)!.detach(0)
+    expect([1_000, 2_000].map((nowMs) => leader.isOutOfReach(2, nowMs, 1_500))).toEqual([false, true])
+    expect(leader.proposeRemoval([three], 2, allActive, self)).toBeUndefined()
+    expect(leader.proposeRemoval([two], 2, allActive, self)?.isr).toEqual([one, three])
+  })
+
+  test('a leader steps down only for followers that span enough sites', () => {
+    expect(acrossSites([one, two, three]).isOutnumbered([two, three], 1)).toBe(true)
+    expect(acrossSites([one, three]).isOutnumbered([three], 1)).toBe(false)
+  })
+})

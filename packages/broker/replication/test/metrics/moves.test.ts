@@ -26,6 +26,7 @@ test('a partition does not count as under-replicated during a reassignment, and 
   expect(value('underReplicatedPartitions')).toBe(0)
   expect(value('partitionUnderReplicated', topic, '0')).toBe(0)
   expect(value('catchUpBytesLeft', '2')).toBeGreaterThan(20_000)
+  expect([value('followerLag', '2'), value('followerExistingLag', '2')]).toEqual([20, 0])
 
   await cluster.boot(2)
   expect(cluster.image.isr).toContain(2)

@@ -74,6 +74,8 @@ export class SimCluster implements NodeWorld {
   readonly peersDown: string[] = []
   /** The directions in which new links are blocked. Each entry has the form "1>2". */
   readonly cut = new Set<string>()
+  /** Brokers that receive no metadata. */
+  readonly outdated = new Set<number>()
   /** Brokers that currently run an earlier version. */
   readonly earlierVersions = new Set<number>()
   readonly metrics: Metrics | undefined
@@ -280,7 +282,7 @@ export class SimCluster implements NodeWorld {
 
   deliverMetadata(node: SimNode): boolean {
     const records = this.controller.log[node.store.appliedIndex]
-    if (records === undefined || !node.alive) return false
+    if (records === undefined || !node.alive || this.outdated.has(node.id)) return false
     node.applyMetadata(node.store.appliedIndex + 1, records)
     return true
   }

@@ -114,8 +114,8 @@ export class SimController {
     const { topicId, partition } = change
     const image = this.store.partition(topicId, partition)!
     const answer = (errorCode: number, state: PartitionImage): IsrChangeOutcome => {
-      const { leader, leaderEpoch, partitionEpoch, isr } = state
-      return { topicId, partition, errorCode, leader, leaderEpoch, partitionEpoch, isr }
+      const { leader, leaderEpoch, partitionEpoch, isr, elr } = state
+      return { topicId, partition, errorCode, leader, leaderEpoch, partitionEpoch, isr, elr }
     }
     if (this.store.brokers.get(from)?.epoch !== fromEpoch) return answer(ErrorCode.STALE_BROKER_EPOCH, image)
     if (change.leaderEpoch !== image.leaderEpoch) return answer(ErrorCode.FENCED_LEADER_EPOCH, image)

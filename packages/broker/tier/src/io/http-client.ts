@@ -2,6 +2,7 @@ import http, { type ClientRequest, type IncomingHttpHeaders, type IncomingMessag
 import https from 'node:https'
 import type { ObjectBody } from '../bucket.ts'
 import { connectionError, TransientError } from '../s3/refusals.ts'
+import { type PendingRequest, StallDetector } from '../s3/stall-detector.ts'
 
 export interface HttpRequest {
   readonly method: 'GET' | 'PUT' | 'POST' | 'DELETE'
@@ -38,6 +39,7 @@ const IDLE_MS = 4000
 /** An HTTP client with keep-alive and a deadline for each step of a request. It does not follow redirects. */
 export class HttpClient {
   readonly #timeoutMs: number
+  readonly #stalls = new StallDetector()
   readonly #plain = new http.Agent({ keepAlive: true, timeout: IDLE_MS })
   readonly #secure = new https.Agent({ keepAlive: true, timeout: IDLE_MS })
 
@@ -59,7 +61,20 @@ export class HttpClient {
     const [client, agent] = url.protocol === 'https:' ? [https, this.#secure] : [http, this.#plain]
     const expect = expectsContinue && { expect: '100-continue' }
     const outgoing = client.request(url, { method, agent, headers: { ...headers, ...expect } })
-    return new Exchange(outgoing, request, this.#timeoutMs).run(expectsContinue)
+    const exchange = new Exchange(outgoing, request, this.#timeoutMs)
+    this.#stalls.started(exchange)
+    try {
+      const response = await exchange.run(expectsContinue)
+      this.#stalls.ended(exchange, 'responded', performance.now())
+      return response
+    } catch (error) {
+      this.#stalls.ended(exchange, exchange.hasTimedOut ? 'timed-out' : 'failed', performance.now())
+      throw error
+    }
+  }
+
+  get stall(): string | undefined {
+    return this.#stalls.problem(performance.now())
   }
 
   close(): void {
@@ -68,7 +83,8 @@ export class HttpClient {
   }
 }
 
-class Exchange {
+class Exchange implements PendingRequest {
+  hasTimedOut = false
   readonly #outgoing: ClientRequest
   readonly #request: HttpRequest
   readonly #deadline: NodeJS.Timeout
@@ -78,6 +94,7 @@ class Exchange {
   /** Wakes the body writer if it is waiting. */
   #wake = (): void => {}
   #isOver = false
+  #progressMs = performance.now()
   /** Time spent waiting for a chunk does not count towards the deadline, because the body may be rate limited. */
   #waitsForChunk = false
 
@@ -90,10 +107,19 @@ class Exchange {
     })
     const late = `${request.url.origin} did not respond within ${timeoutMs} ms. Check its health and the network, or raise gregor.tier.timeout.ms`
     this.#deadline = setTimeout(() => {
-      if (this.#waitsForChunk) this.#deadline.refresh()
-      else this.#reject(new TransientError(late))
+      if (this.#waitsForChunk) return this.#progress()
+      this.hasTimedOut = true
+      this.#reject(new TransientError(late))
     }, timeoutMs)
     outgoing.on('error', this.#broken).on('response', (incoming) => this.#receive(incoming))
+  }
+
+  get origin(): string {
+    return this.#request.url.origin
+  }
+
+  get progressMs(): number | undefined {
+    return this.#waitsForChunk ? undefined : this.#progressMs
   }
 
   async run(expectsContinue: boolean): Promise<HttpResponse> {
@@ -119,6 +145,11 @@ class Exchange {
 
   readonly #broken = (error: Error): void => this.#reject(connectionError(this.#request.url.origin, error))
 
+  #progress(): void {
+    this.#progressMs = performance.now()
+    this.#deadline.refresh()
+  }
+
   async #send(expectsContinue: boolean): Promise<void> {
     const { body } = this.#request
     if (expectsContinue) await this.#mayContinue()
@@ -139,7 +170,7 @@ class Exchange {
     this.#waitsForChunk = false
     if (sentBytes !== (body?.sizeBytes ?? 0))
       throw new Error(`a request body does not have the declared ${body!.sizeBytes} bytes`)
-    this.#deadline.refresh()
+    this.#progress()
     this.#outgoing.end()
   }
 
@@ -154,7 +185,7 @@ class Exchange {
   /** Resolves when the caller can safely reuse the chunk's buffer. */
   async #write(chunk: Uint8Array): Promise<void> {
     for (let at = 0; at < chunk.length && !this.#isOver; at += PIECE_BYTES) {
-      this.#deadline.refresh()
+      this.#progress()
       await new Promise<void>((resolve) => {
         this.#wake = resolve
         this.#outgoing.write(chunk.subarray(at, at + PIECE_BYTES), () => resolve())
@@ -174,7 +205,7 @@ class Exchange {
       const body = into?.subarray(0, length) ?? Buffer.concat(parts, length)
       this.#resolve({ status, headers, body, isOverLimit: bytes > bytesMax })
     }
-    this.#deadline.refresh()
+    this.#progress()
     incoming.on('error', this.#broken).on('end', finish)
     incoming.on('data', (part: Buffer) => {
       // The buffer may belong to another request by now.
@@ -185,7 +216,7 @@ class Exchange {
       if (bytes > bytesMax) return finish()
       if (bytes - bytesAtProgress < SMALL_BYTES) return
       bytesAtProgress = bytes
-      this.#deadline.refresh()
+      this.#progress()
     })
   }
 }

@@ -15,6 +15,8 @@ export interface S3Options extends Pick<CredentialSources, 'environment'> {
 }
 
 export interface S3Bucket extends Bucket {
+  /** Set while the store is not responding to requests that have not failed yet. It describes the problem. */
+  readonly stall: string | undefined
   /** Aborts calls in progress and closes the connections. */
   close(): void
 }
@@ -112,6 +114,10 @@ class S3Client implements S3Bucket {
     await this.#call({ action: 's3:DeleteObject', method: 'DELETE', key }).catch((error: unknown) => {
       if (!(error instanceof BucketError && error.fault === 'missing')) throw error
     })
+  }
+
+  get stall(): string | undefined {
+    return this.#http.stall
   }
 
   close(): void {

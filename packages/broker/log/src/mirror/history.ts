@@ -1,0 +1,64 @@
+import { crc32 } from 'node:zlib'
+import type { Offset } from '@gregor/base'
+
+/** A period in which one leader appended to the log without removing any records. */
+export interface Term {
+  /** Increases from one term to the next, and is never used by two leaders. */
+  readonly id: number
+  readonly startOffset: Offset
+}
+
+/** The position at which a mirror became writable and forgot the producers whose ids are ambiguous. */
+interface Promotion {
+  /** The first offset that clients could write. */
+  readonly offset: Offset
+  readonly ambiguousProducerIdsEnd: number
+  /** True if the source may have acknowledged batches that were never copied. */
+  readonly isFailover?: boolean | undefined
+}
+
+/** Describes a cut of records that the source no longer has. */
+interface Cut {
+  readonly endOffset: Offset
+  /** The source's epoch in the last removed batch. */
+  readonly sourceEpoch: number
+  /** The local leader epoch in which the cut was made. */
+  readonly leaderEpoch: number
+}
+
+/**
+ * The batches of a mirror carry the source's leader epochs, so they do not show which local leader appended them. This
+ * history is stored beside the log for that purpose. A follower has a copy of its leader's history, which may therefore
+ * extend beyond the follower's log end offset.
+ */
+export interface MirrorHistory {
+  readonly terms: readonly Term[]
+  /** False once the topic is writable. Later leaders then add no terms, because their epochs are in the batches. */
+  readonly isCopying: boolean
+  readonly promotions: readonly Promotion[]
+  /** The last cut. It matters only until the log grows again. */
+  readonly cut?: Cut | undefined
+}
+
+/** The history of a log that has never been a mirror. */
+export const NO_MIRROR_HISTORY: MirrorHistory = { terms: [], isCopying: false, promotions: [] }
+
+/** A producer whose last batch is below this offset may have had later batches, which a failover has lost or may lose. */
+export function lossOffsetOf(history: MirrorHistory | undefined): number {
+  if (history === undefined) return 0
+  return history.isCopying ? Infinity : (history.promotions.findLast(({ isFailover }) => isFailover)?.offset ?? 0)
+}
+
+const VERSION = '0'
+
+/** Three lines: the version, the history as JSON, and a checksum of the JSON. */
+export function formatMirrorHistory(history: MirrorHistory): string {
+  const json = JSON.stringify(history)
+  return `${VERSION}\n${json}\n${crc32(json)}\n`
+}
+
+/** Returns undefined if the text is damaged. */
+export function parseMirrorHistory(text: string): MirrorHistory | undefined {
+  const [version, json = '', checksum] = text.split('\n')
+  return version === VERSION && checksum === String(crc32(json)) ? (JSON.parse(json) as MirrorHistory) : undefined
+}

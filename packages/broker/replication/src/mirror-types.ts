@@ -1,0 +1,53 @@
+import type { LeaderEpoch, Offset, PartitionIndex, Result, TopicId } from '@gregor/base'
+import type { ActiveProducer, AppendRefusal, LogConfig } from '@gregor/log'
+import type { AppendEntry, AppendOutcome, LedLog } from './types.ts'
+
+/**
+ * Gives a link access to the log of a mirror partition that this broker leads. Once the leader epoch has changed, or the
+ * topic has become writable, the methods change nothing and the link must obtain a new object.
+ */
+export interface MirrorLog extends LedLog {
+  readonly isCurrent: boolean
+  /** The configs in force, including those that the topic inherits from this cluster's brokers. */
+  readonly config: LogConfig
+  /** The source's leader epoch in the last batch, or -1 if the log is empty. */
+  readonly lastEpoch: LeaderEpoch
+  /**
+   * True after a cut. Consumers check for truncation only when the leader epoch changes (KIP-320), so the link must
+   * raise the epoch before it can append again.
+   */
+  readonly needsNewEpoch: boolean
+  /** False while too few replicas are in sync, or the disk is short of space. The link then fetches nothing. */
+  readonly acceptsRecords: boolean
+  /**
+   * Appends the source's batches unchanged, except that a batch without an epoch gets `lastEpoch`. Gaps are allowed.
+   * Batches below the log end and an incomplete last batch are skipped. No batch may have an epoch that is not below
+   * this leader's epoch. The log takes ownership of the buffer. Returns the new log end offset.
+   */
+  append(records: Buffer): Result<Offset, AppendRefusal>
+  /** Returns the greatest epoch in the log that is at most `epoch`, and the offset at which that epoch ends. */
+  endOfEpoch(epoch: number): { readonly epoch: LeaderEpoch; readonly endOffset: Offset }
+  /** Follows the source's log start offset. If the offset is beyond the log end, the log restarts there, empty. */
+  setLogStart(offset: Offset): Promise<void>
+  /** Removes the records from `offset` on, from all replicas, even if they are committed. */
+  cut(offset: Offset): Promise<void>
+  /** Removes all records from all replicas, so that they can be copied again. Consumers keep their positions. */
+  clear(): Promise<void>
+  producers(): readonly ActiveProducer[]
+}
+
+export interface MirrorLogs {
+  /** Returns an error code unless the partition is a read-only mirror and this broker is its leader. */
+  mirrorLog(topicId: TopicId, partition: PartitionIndex): Result<MirrorLog, number>
+}
+
+/**
+ * Passes a producer's batches for mirrors to their sources. `client` identifies the producer's connection, whose batches
+ * stay in order. Resolves once no promotion holds the batches. The result has the future outcome of each entry, or
+ * undefined if the entry is not forwarded and the caller must append it.
+ */
+export type ForwardWrites = (request: {
+  readonly client: object
+  readonly timeoutMs: number
+  readonly entries: readonly AppendEntry[]
+}) => Promise<readonly (Promise<AppendOutcome> | undefined)[]>

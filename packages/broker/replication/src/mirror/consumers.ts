@@ -1,0 +1,22 @@
+import { type LeaderEpoch, Offset } from '@gregor/base'
+import type { EpochEnd, PartitionLog } from '@gregor/log'
+
+/** The end offset that a mirror reports for an epoch that may continue in its source. */
+export const OPEN_EPOCH_END = Offset(Number.MAX_SAFE_INTEGER)
+
+/**
+ * Responds to OffsetForLeaderEpoch if a read-only mirror has not copied any later epoch, and returns undefined otherwise.
+ * With the mirror's own end offset, a consumer that is ahead of the mirror would detect a truncation (KIP-320).
+ */
+export function endOfLatestEpoch(log: PartitionLog, asked: LeaderEpoch): EpochEnd | undefined {
+  if (asked < 0 || log.nextEpoch(asked) !== undefined) return undefined
+  const { cut } = log.mirror.history
+  if (cut?.endOffset !== log.logEndOffset || asked > cut.sourceEpoch) return { epoch: asked, endOffset: OPEN_EPOCH_END }
+  return log.endOffsetForEpoch(asked) ?? { epoch: asked, endOffset: log.logEndOffset }
+}
+
+/** A consumer that has come from the source may be ahead of the mirror. It must wait for the records, and not be reset. */
+export function isAheadOfMirror(log: PartitionLog, fetchOffset: Offset, lastFetchedEpoch: LeaderEpoch): boolean {
+  if (fetchOffset < log.logEndOffset) return false
+  return lastFetchedEpoch < 0 || endOfLatestEpoch(log, lastFetchedEpoch)?.endOffset === OPEN_EPOCH_END
+}

@@ -1,0 +1,144 @@
+import { err, LeaderEpoch, NO_EPOCH, type Offset, ok, type Result } from '@gregor/base'
+import type { ActiveProducer, AppendRefusal, EpochEnd, LogConfig, MirrorHistory, PartitionLog } from '@gregor/log'
+import { ErrorCode } from '@gregor/protocol'
+import type { ReplicationContext } from '../context.ts'
+import type { HostedPartitions, Led } from '../hosted-partitions.ts'
+import { restartAt } from '../lifecycle/restored-logs.ts'
+import type { MirrorLog, MirrorLogs } from '../mirror-types.ts'
+import { ledLogOf } from '../requests/led-log.ts'
+import { startTerm } from './prepare-leader.ts'
+import { rewriteAsLeader } from './rewrite.ts'
+
+export const mirrorLogsOf =
+  (context: ReplicationContext, partitions: HostedPartitions): MirrorLogs['mirrorLog'] =>
+  (topicId, index) => {
+    const led = partitions.findLed(topicId, index, NO_EPOCH)
+    if (!led.ok) return err(led.errorCode)
+    if (led.partition.mirror === undefined) return err(ErrorCode.INVALID_TOPIC_EXCEPTION)
+    // The properties of `ledLogOf` are getters, so they are copied as such.
+    return ok(
+      Object.defineProperties(
+        new LedMirror(context, led),
+        Object.getOwnPropertyDescriptors(ledLogOf(led))
+      ) as LedMirror & MirrorLog
+    )
+  }
+
+class LedMirror {
+  readonly #context: ReplicationContext
+  readonly #led: Led
+
+  constructor(context: ReplicationContext, led: Led) {
+    this.#context = context
+    this.#led = led
+  }
+
+  get isCurrent(): boolean {
+    const { partition, leader } = this.#led
+    return partition.leader === leader && partition.mirror !== undefined
+  }
+
+  get config(): LogConfig {
+    return this.#led.log.config
+  }
+
+  get lastEpoch(): LeaderEpoch {
+    const { log } = this.#led
+    return log.logEndOffset > log.logStartOffset ? log.lastEpoch : NO_EPOCH
+  }
+
+  get needsNewEpoch(): boolean {
+    const { log, leader } = this.#led
+    return log.mirror.history.cut?.leaderEpoch === leader.leaderEpoch
+  }
+
+  get acceptsRecords(): boolean {
+    return this.#refusal() === undefined && this.#led.log.room === 'enough'
+  }
+
+  append(records: Buffer): Result<Offset, AppendRefusal> {
+    const refusal = this.#refusal()
+    if (refusal !== undefined) return err(refusal)
+    const { partition, log } = this.#led
+    if (this.needsNewEpoch) {
+      const message = `${partition.name} was cut, so its leader epoch must be raised first`
+      return err({ code: ErrorCode.UNKNOWN_LEADER_EPOCH, message })
+    }
+    const { logEndOffset, sizeBytes } = log
+    const appended = partition.appendCopied(records)
+    partition.meters.bytesIn.inc(log.sizeBytes - sizeBytes)
+    partition.meters.messagesIn.inc(log.logEndOffset - logEndOffset)
+    return appended.ok ? ok(appended.value.nextOffset) : appended
+  }
+
+  endOfEpoch(epoch: number): EpochEnd {
+    const { log } = this.#led
+    return log.endOffsetForEpoch(LeaderEpoch(epoch)) ?? { epoch: NO_EPOCH, endOffset: log.logStartOffset }
+  }
+
+  async setLogStart(offset: Offset): Promise<void> {
+    const { partition, log } = this.#led
+    if (offset <= log.logStartOffset) return
+    if (offset > log.logEndOffset) return this.#restartAt(offset)
+    // The log would otherwise raise its high watermark over records that the followers may not have.
+    if (offset > log.highWatermark && this.isCurrent) {
+      await new Promise<void>((end) => partition.committed.add(offset, { over: false, reached: end, lost: end }))
+    }
+    if (this.#mayChange && offset <= log.highWatermark) await log.setLogStartOffset(offset)
+  }
+
+  async cut(offset: Offset): Promise<void> {
+    const { log, leader } = this.#led
+    if (offset >= log.logEndOffset) return
+    await this.#rewrite(async () => {
+      const sourceEpoch = log.lastEpoch
+      await removeFrom(log, offset)
+      return { endOffset: log.logEndOffset, sourceEpoch, leaderEpoch: leader.leaderEpoch }
+    })
+  }
+
+  clear(): Promise<void> {
+    return this.#restartAt(this.#led.log.logStartOffset)
+  }
+
+  producers(): readonly ActiveProducer[] {
+    return this.#led.log.activeProducers()
+  }
+
+  get #mayChange(): boolean {
+    return this.isCurrent && this.#led.partition.mirror?.state !== 'closing'
+  }
+
+  #restartAt(offset: Offset): Promise<void> {
+    return this.#rewrite(() => this.#led.log.resetTo(offset).then(() => undefined))
+  }
+
+  /** The new term makes each follower remove the same records, even a follower that is down now. */
+  async #rewrite(work: () => Promise<MirrorHistory['cut']>): Promise<void> {
+    const { partition, leader, log } = this.#led
+    // oxlint-disable-next-line no-await-in-loop -- another operation may have started in the meantime
+    while (partition.busy !== undefined) await Promise.allSettled([partition.busy])
+    if (!this.#mayChange) return
+    await rewriteAsLeader(this.#context, partition, async () => startTerm(log, leader.leaderEpoch, await work()))
+  }
+
+  #refusal(): AppendRefusal | undefined {
+    const { partition } = this.#led
+    if (!this.#mayChange || partition.isRewriting) {
+      return { code: ErrorCode.NOT_LEADER_OR_FOLLOWER, message: `${partition.name} is not accepting copied records` }
+    }
+    const message = partition.explainMinIsr()
+    return message === undefined ? undefined : { code: ErrorCode.NOT_ENOUGH_REPLICAS, message }
+  }
+}
+
+function removeFrom(log: PartitionLog, offset: Offset): Promise<void> {
+  const { logStartOffset: startOffset, localStartOffset, mirror } = log
+  if (offset <= startOffset) return log.resetTo(offset)
+  if (offset >= localStartOffset) return log.truncateTo(offset)
+  // The remaining records exist only in tiered storage.
+  const epochs = mirror.epochs
+    .filter((one) => one.startOffset < offset)
+    .map((one) => [one.epoch, one.startOffset] as const)
+  return restartAt(log, { startOffset, endOffset: offset, epochs })()
+}

@@ -1,0 +1,109 @@
+import { type LeaderEpoch, Offset } from '@gregor/base'
+import type { MirrorHistory, PartitionLog } from '@gregor/log'
+import { ambiguousProducerIdsEnd, isReadOnly, mirrorOf, type PromotionPoint } from '@gregor/metadata'
+import {
+  buildEmptyBatch,
+  buildEndTransactionBatch,
+  ControlRecordType,
+  setBaseOffset,
+  setLeaderEpoch
+} from '@gregor/protocol'
+import type { ReplicationContext } from '../context.ts'
+import type { Partition } from '../partition.ts'
+import { truncateWithEpochs } from './share-history.ts'
+import { lastTermEpoch, withNewTerm } from './terms.ts'
+
+const NO_POINT: PromotionPoint = { offset: 0, sourceEpoch: -1 }
+
+/** Returns any work that must be done on the log of a current or former mirror before this broker leads it. */
+export function mirrorPreparationOf(
+  context: ReplicationContext,
+  { topicId, index, openLog: log, metadata: { leaderEpoch } }: Partition
+): (() => Promise<void>) | undefined {
+  const mirror = mirrorOf(context.image, topicId)
+  if (mirror === undefined) return undefined
+  const point = mirror.promotionPoints?.[index] ?? NO_POINT
+  const { history } = log.mirror
+  const isFailover = mirror.state === 'failed-over'
+  if (isReadOnly(mirror)) {
+    return history.isCopying && lastTermEpoch(history) === leaderEpoch ? undefined : () => startTerm(log, leaderEpoch)
+  }
+  const writableFrom = Math.max(point.offset, history.promotions.at(-1)?.offset ?? 0)
+  if (!history.isCopying && log.logEndOffset >= writableFrom) return undefined
+  return () => completePromotion(context, log, { ...point, isFailover }, leaderEpoch)
+}
+
+/** The term must be durable before the leader appends any records in it. */
+export async function startTerm(
+  log: PartitionLog,
+  leaderEpoch: LeaderEpoch,
+  cut?: MirrorHistory['cut']
+): Promise<void> {
+  // The term is determined first, because the truncation may drop the only epoch of an empty log.
+  const history = withNewTerm(log.mirror, log, leaderEpoch)
+  await truncateWithEpochs(log, log.logEndOffset)
+  await log.mirror.saveHistory({ ...history, cut: cut ?? history.cut })
+}
+
+/**
+ * Returns the empty batches that extend a log to the promotion point. A gap that the source also has gets the source's
+ * epoch, so that a consumer at the promotion point detects no truncation (KIP-320). If copied records were lost, as in
+ * an unclean election, this leader's epoch starts at the first of them. A reverse then saves them from the old source.
+ */
+function fillerBatches(
+  { logEndOffset, lastEpoch }: PartitionLog,
+  point: PromotionPoint,
+  ownEpoch: LeaderEpoch
+): Buffer[] {
+  if (logEndOffset >= point.offset) return []
+  const hasLostRecords = logEndOffset < (point.gapOffset ?? point.offset)
+  const leaderEpoch = hasLostRecords ? ownEpoch : Math.max(0, point.sourceEpoch, lastEpoch)
+  const offsets = new Set(hasLostRecords ? [logEndOffset, point.offset - 1] : [point.offset - 1])
+  return Array.from(offsets, (baseOffset) => buildEmptyBatch({ baseOffset, leaderEpoch }))
+}
+
+/**
+ * Extends the log to the promotion point, and aborts the transactions that were open in the source. The history stores
+ * the offset after these batches. A later leader whose log ends before that offset repeats the missing part.
+ */
+async function completePromotion(
+  { image, clock, logger }: ReplicationContext,
+  log: PartitionLog,
+  point: PromotionPoint & { readonly isFailover: boolean },
+  leaderEpoch: LeaderEpoch
+): Promise<void> {
+  const history = withNewTerm(log.mirror, log, leaderEpoch)
+  await truncateWithEpochs(log, log.logEndOffset)
+  const batches = fillerBatches(log, point, leaderEpoch)
+  let offset = Offset(Math.max(log.logEndOffset, point.offset))
+  const open = log.activeProducers().filter(({ currentTransactionStartOffset }) => currentTransactionStartOffset >= 0)
+  for (const producer of open) {
+    const marker = buildEndTransactionBatch({ ...producer, type: ControlRecordType.ABORT, timestamp: clock.wallMs() })
+    setBaseOffset(marker, 0, offset)
+    setLeaderEpoch(marker, 0, leaderEpoch)
+    batches.push(marker)
+    offset = Offset(offset + 1)
+  }
+  const promotion = {
+    offset,
+    // On the way back, the copied producers are mostly this cluster's own. Only ids that both clusters used are ambiguous.
+    ambiguousProducerIdsEnd: Math.min(
+      ambiguousProducerIdsEnd(image) ?? 0,
+      mirrorOf(image, log.identity.topicId)?.sourceProducerIdsEnd ?? Infinity
+    ),
+    isFailover: point.isFailover
+  }
+  await log.mirror.saveHistory({
+    ...history,
+    isCopying: false,
+    cut: undefined,
+    promotions: [...history.promotions, promotion]
+  })
+  log.mirror.appendFinal(Buffer.concat(batches))
+  if (open.length === 0) return
+  const { topic, partition } = log.identity
+  logger.info(
+    { partition: `${topic}-${partition}`, producerIds: open.slice(0, 10).map(({ producerId }) => producerId) },
+    'Aborted the transactions that were open when the mirror became writable'
+  )
+}

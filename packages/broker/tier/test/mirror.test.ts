@@ -1,0 +1,43 @@
+import { LeaderEpoch, Offset } from '@gregor/base'
+import { batchesOf, buildRecordBatch } from '@gregor/protocol'
+import { expect, test } from '@jest/globals'
+import { TieredLeader } from './support/tiered-leader.ts'
+
+async function copy(leader: TieredLeader, leaderEpoch: number, ...offsets: number[]): Promise<void> {
+  const records = [{ key: null, value: Buffer.alloc(80), timestamp: leader.time.nowMs }]
+  const batches = offsets.map((baseOffset) => buildRecordBatch({ baseOffset, leaderEpoch, records }))
+  expect(leader.log.mirror.append(Buffer.concat(batches), LeaderEpoch(100)).ok).toBe(true)
+  await leader.commit()
+  await leader.round()
+}
+
+async function startMirror(): Promise<TieredLeader> {
+  const leader = await TieredLeader.start({ config: { 'retention.ms': -1 } })
+  await leader.log.mirror.saveHistory({ terms: [], isCopying: true, promotions: [] })
+  return leader
+}
+
+const readAll = async (leader: TieredLeader): Promise<string[]> =>
+  Array.from(batchesOf(await leader.readAll()), ({ baseOffset, leaderEpoch }) => `${baseOffset}:${leaderEpoch}`)
+
+test.each([0, 2 ** 32])('a mirror with gaps from offset %d on is tiered, and follows the log start', async (base) => {
+  const leader = await startMirror()
+  const offsets = [3, 4, 9, 20].map((offset) => base + offset)
+  await copy(leader, 1, ...offsets)
+  expect(leader.log.localStartOffset).toBe(base + 20)
+  expect(await readAll(leader)).toEqual(offsets.map((offset) => `${offset}:1`))
+  await leader.log.setLogStartOffset(Offset(base + 9))
+  await leader.round()
+  expect([leader.objects, leader.report.problems]).toEqual([[`${base + 9}-${base + 19}`], []])
+})
+
+test('a mirror that was cut to its log start does not serve the objects of the removed records', async () => {
+  const leader = await startMirror()
+  await leader.log.resetTo(Offset(10))
+  await copy(leader, 1, 10, 11, 12)
+  await leader.log.resetTo(Offset(10))
+  leader.manager.becomeLeader(leader.log)
+  await leader.round()
+  await copy(leader, 2, 10, 11, 12)
+  expect([leader.log.localStartOffset, await readAll(leader)]).toEqual([12, ['10:2', '11:2', '12:2']])
+})
