@@ -52,9 +52,12 @@ import { checkGroupId, checkJoin, checkOffsetsGroupId, checkSync } from './group
 import type { GroupSettings } from './group/settings.ts'
 import { runStateTask } from './group/share/state-calls.ts'
 import type { ClusterView } from './group/cluster-view.ts'
+import { uncommittedPartitions } from './lag/consumer-partitions.ts'
 import { LagMeter } from './lag/lag-meter.ts'
-import type { LagPorts } from './lag/ports.ts'
-import { positionsOf } from './lag/positions.ts'
+import { MemberStarts } from './lag/member-starts.ts'
+import { OffsetLookups } from './lag/offset-lookups.ts'
+import type { CommittedPosition, LagPorts } from './lag/ports.ts'
+import { activeStates, positionsOf } from './lag/positions.ts'
 import { groupCoordinatorMetrics } from './metrics.ts'
 import type { RelocationPorts } from './relocation/ports.ts'
 import { Relocation } from './relocation/relocation.ts'
@@ -88,6 +91,8 @@ interface GroupCoordinatorOptions extends TopicLayout, RuntimePorts {
 export class GroupCoordinator {
   readonly shareGroups: ShareGroupRequests
   readonly relocation: Relocation<GroupRecord>
+  readonly offsetLookups: OffsetLookups
+  private readonly memberStarts: MemberStarts | undefined
   private readonly options: GroupCoordinatorOptions
   private readonly runtime: GroupRuntime
   private readonly committedOffsets: { inc(by?: number): void }
@@ -96,6 +101,7 @@ export class GroupCoordinator {
   constructor(options: GroupCoordinatorOptions) {
     const { settings, cluster, metrics } = options
     this.options = options
+    this.offsetLookups = new OffsetLookups(options.clock)
     this.committedOffsets = metrics.counter(groupCoordinatorMetrics.offsetCommits)
     this.relocation = new Relocation({
       ...options,
@@ -115,11 +121,12 @@ export class GroupCoordinator {
     this.shareGroups = new ShareGroupRequests({ ...cluster, ...ports, submit: (...request) => this.submit(...request) })
     measureGroups(metrics, this.runtime)
     if (options.lag !== undefined) {
+      const starts = (this.memberStarts = new MemberStarts(options.lag, options.clock))
       const groupsMax = settings['group.lag.metrics.groups.max']
       new LagMeter({
         ...options,
         ports: options.lag,
-        groups: () => positionsOf(this.runtime, ports),
+        groups: () => positionsOf(this.runtime, { ...ports, starts }),
         groupsMax
       }).start()
     }
@@ -305,6 +312,14 @@ export class GroupCoordinator {
       input: (requestId) => ({ type: 'history', requestId, groupId }),
       failure: (errorCode) => ({ errorCode, sinceMs: 0, events: [], members: [] })
     })
+  }
+
+  /** Returns the offsets at which members started in partitions that have no committed offset, where known. */
+  async starts(groupId: string): Promise<{ errorCode: number; starts: readonly CommittedPosition[] }> {
+    const { errorCode } = await this.history(groupId)
+    const { topics } = this.options.cluster
+    const held = activeStates(this.runtime).flatMap((state) => uncommittedPartitions(state, topics, groupId))
+    return { errorCode, starts: (await this.memberStarts?.of(held)) ?? [] }
   }
 
   /** ListGroups (key 16), v0-5. Lists the groups that this broker coordinates. */

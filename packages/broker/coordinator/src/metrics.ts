@@ -94,13 +94,31 @@ export const groupCoordinatorMetrics = defineMetrics({
   lagRecords: {
     name: 'gregor_group_lag_records',
     type: 'gauge',
-    help: "Number of records between a group's committed offset and the last stable offset. For a share group, this is the number of records before the last stable offset that have not been completed yet. The value was measured during the previous scrape.",
+    help: "Number of records between a group's committed offset and the last stable offset, in the topics that the group subscribes to. Without a committed offset, the count begins where the member started. For a share group, this is the number of records before the last stable offset that have not been completed yet. The value was measured during the previous scrape.",
     labels: ['group']
   },
   lagSeconds: {
     name: 'gregor_group_lag_seconds',
     type: 'gauge',
-    help: 'Age of the oldest batch that a group has not finished processing. Measured at the previous scrape.',
+    help: 'Age of the oldest record that a group has not finished processing. Transaction markers and aborted records do not count. Measured at the previous scrape.',
+    labels: ['group']
+  },
+  topicLagRecords: {
+    name: 'gregor_group_topic_lag_records',
+    type: 'gauge',
+    help: "Like gregor_group_lag_records, but for one topic. Reported for the group's 20 topics with the largest lag.",
+    labels: ['group', 'topic']
+  },
+  topicLagSeconds: {
+    name: 'gregor_group_topic_lag_seconds',
+    type: 'gauge',
+    help: "Like gregor_group_lag_seconds, but for one topic. Reported for the group's 20 topics with the largest lag.",
+    labels: ['group', 'topic']
+  },
+  lagUnknown: {
+    name: 'gregor_group_lag_unknown_partitions',
+    type: 'gauge',
+    help: "Partitions in which a group's lag could not be measured, because the leader did not respond or the group has no valid offset. While this value is above 0, the group's lag metrics are lower bounds, and are omitted if they would be 0.",
     labels: ['group']
   },
   retentionUsed: {
@@ -112,7 +130,7 @@ export const groupCoordinatorMetrics = defineMetrics({
   lagGroupsLeftOut: {
     name: 'gregor_group_lag_groups_left_out',
     type: 'gauge',
-    help: 'Groups that have committed offsets but no lag metrics, because group.lag.metrics.groups.max was reached.'
+    help: 'Groups that have committed offsets or consumers but no lag metrics, because group.lag.metrics.groups.max was reached.'
   },
   appendFailures: {
     name: 'gregor_group_coordinator_append_failures_total',

@@ -13,6 +13,8 @@ const lag: LagPorts = {
   leaderOf: (_topic, partition) => (partition === 1 ? 2 : 1),
   ends: endsAt,
   stableEnds: endsAt,
+  starts: (_broker, partitions) => Promise.resolve(partitions.map(() => 0)),
+  lookupsOf: () => Promise.resolve([]),
   retentionMs: () => Infinity,
   timestampAt: () => Promise.resolve(0)
 }

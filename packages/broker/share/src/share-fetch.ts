@@ -102,11 +102,13 @@ export class ShareFetch implements Waiter {
     }
   }
 
-  /** Removes deliveries that could not be saved. With key ordering, the next leader must know about every delivery. */
+  /** Removes deliveries that could not be saved. The next leader must know about every lock that it honors. */
   async #dropUnsaved(): Promise<void> {
-    for (const [partition, { saved }] of this.#delivered) {
-      if (saved === undefined || (await saved)) continue
-      this.#delivered.delete(partition)
+    for (const [partition, delivered] of this.#delivered) {
+      if (delivered.saved === undefined) continue
+      const outcome = await partition.confirmDelivery(this.#options.session.holder, delivered)
+      if (outcome !== 'deliver') this.#delivered.delete(partition)
+      if (outcome !== 'fenced') continue
       const errorMessage = "The partition's leader has changed, or the group's offsets were changed"
       this.#refused.set(this.#entries.get(partition)!, { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, errorMessage })
     }

@@ -3,10 +3,10 @@ import type { SharePartitionKey } from '@gregor/coordinator'
 import { batchBytesOf, ErrorCode, errorInfo, recordCountOf } from '@gregor/protocol'
 import type { FetchMemory, LedLog, LogWatcher } from '@gregor/replication'
 import { type Acknowledgement, AcknowledgeType, type Refusal } from './core/acknowledgements.ts'
-import { admitRead, deliver, type Delivered, fetchOffsetOf, stallOf } from './core/deliver.ts'
+import { admitRead, deliver, type Delivered, fetchOffsetOf, windowStallOf } from './core/deliver.ts'
 import type { Delivery } from './core/delivery.ts'
 import { type Now, nowOf } from './core/now.ts'
-import { type GroupRules, ordersByKey, readsCommitted } from './core/rules.ts'
+import { type GroupRules, readsCommitted, savesDeliveries } from './core/rules.ts'
 import { notHeld, ShareState } from './core/share-state.ts'
 import { DeadLetterWriter } from './dead-letters/dead-letter-writer.ts'
 import type { QueueMeters } from './metrics/queue-meters.ts'
@@ -211,19 +211,25 @@ export class SharePartition implements LogWatcher {
     const read = { fetchOffset, records, aborted }
     deliver(state, read, { delivery, delivered, now, isLowOnMemory: this.isLowOnMemory })
     this.#bytesPerRecord = batchBytesOf(records) / Math.max(1, recordCountOf(records))
-    if (delivery.records > before && ordersByKey(state.rules)) delivered.saved = this.#saveDelivery(state)
+    if (delivery.records > before && savesDeliveries(state.rules)) delivered.saved = this.persister.saved(state)
     this.#changed()
     return ok(delivery.records > before || this.fetchOffset !== fetchOffset)
   }
 
   /**
-   * Returns false if the next leader might not know about the delivery. If this broker is still the leader but the
-   * coordinator is unavailable, the records are delivered anyway and the write is retried. Withholding the records
-   * would use up their delivery attempts.
+   * Decides whether the member gets the records that `take` acquired. If this broker is still the leader but the
+   * coordinator is unavailable, the records are delivered anyway and the write is retried. The exception is a group
+   * with a single attempt, because the next leader would deliver its records a second time.
    */
-  async #saveDelivery(state: ShareState): Promise<boolean> {
-    const refusal = await this.persister.saved(state)
-    return refusal === undefined || (refusal.errorCode === ErrorCode.COORDINATOR_NOT_AVAILABLE && !this.closed)
+  async confirmDelivery(holder: Holder, { saved, acquired }: Delivered): Promise<'deliver' | 'withhold' | 'fenced'> {
+    const refusal = await saved
+    if (refusal === undefined) return 'deliver'
+    if (refusal.errorCode !== ErrorCode.COORDINATOR_NOT_AVAILABLE || this.closed !== undefined) return 'fenced'
+    const state = this.state!
+    if (state.rules.config['share.delivery.count.limit'] > 1) return 'deliver'
+    for (const offsets of acquired) state.undoDelivery(holder.memberId, offsets)
+    this.#changed()
+    return 'withhold'
   }
 
   /** Resolves once the acknowledgements are saved. */
@@ -233,7 +239,7 @@ export class SharePartition implements LogWatcher {
     const { state } = this
     if (state === undefined)
       return Promise.resolve(
-        ordersByKey(this.#options.rules()) ? stillLoading : notHeld(acknowledgements[0]!.firstOffset)
+        savesDeliveries(this.#options.rules()) ? stillLoading : notHeld(acknowledgements[0]!.firstOffset)
       )
     if (this.#isInheriting && state.mayInheritLocks(now, acknowledgements.at(-1)!.lastOffset))
       return Promise.resolve(stillLoading)
@@ -313,7 +319,7 @@ export class SharePartition implements LogWatcher {
     const { replicas, clock } = this.#options.ports
     this.#isInheriting = true
     let failures = 0
-    while (state.mayInheritLocks(nowOf(clock)) && stallOf(state, this.isLowOnMemory) === undefined) {
+    while (state.mayInheritLocks(nowOf(clock)) && windowStallOf(state, this.isLowOnMemory) === undefined) {
       const fetchOffset = state.position.offset
       const wanted = { fetchOffset, maxBytes: READ_BYTES.max, readCommitted: readsCommitted(state.rules) }
       const { records, aborted } = await readLog(replicas, this.key, wanted)

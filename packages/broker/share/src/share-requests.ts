@@ -3,8 +3,9 @@ import type { SharePartitionKey } from '@gregor/coordinator'
 import { ErrorCode } from '@gregor/protocol'
 import { type AcknowledgementBatch, invalid, readAcknowledgements, type Refusal } from './core/acknowledgements.ts'
 import type { AcquiredRange } from './core/delivery.ts'
-import { ordersByKey } from './core/rules.ts'
+import { savesDeliveries } from './core/rules.ts'
 import { notHeld } from './core/share-state.ts'
+import { holdUpOf } from './hold-up.ts'
 import { type FetchLimits, ShareFetch } from './share-fetch.ts'
 import type { SharePartition } from './share-partition.ts'
 import { refusalWhileOff, type SharePartitionManager } from './share-partition-manager.ts'
@@ -31,6 +32,8 @@ export interface FetchRequest extends AcknowledgeRequest {
 export interface PartitionResponse extends TopicPartition {
   acknowledgeRefusal?: Refusal | undefined
   fetchRefusal?: Refusal
+  /** Why the fetch returned no records even though the partition may have some. */
+  holdUp?: string
   /** The leader epoch in which this broker started serving the group. */
   leaderEpoch?: LeaderEpoch | undefined
   /** Each buffer holds a sequence of complete batches. */
@@ -164,11 +167,11 @@ function acknowledgeOne(
 }
 
 /**
- * When records are ordered by key, a member may still hold a lock from a previous leader even though it has not fetched
+ * If the group's deliveries are saved, a member may still hold a lock from a previous leader even though it has not fetched
  * from this leader yet.
  */
 function openForInheritedLocks(manager: SharePartitionManager, key: SharePartitionKey): SharePartition | undefined {
-  const opened = ordersByKey(manager.rulesOf(key.groupId)) ? manager.open(key) : undefined
+  const opened = savesDeliveries(manager.rulesOf(key.groupId)) ? manager.open(key) : undefined
   if (opened?.ok !== true) return undefined
   // Join and then leave immediately, which starts the partition's idle timer.
   opened.value.join()
@@ -201,6 +204,11 @@ async function fetchAll(
     open,
     onGone: request.onGone
   }).run()
+  if (delivered.size === 0)
+    for (const entry of entries) {
+      const holdUp = entry.joined && holdUpOf(entry.joined)
+      if (holdUp !== undefined) responses.of(entry).holdUp = holdUp
+    }
   for (const [entry, refusal] of refused) responses.of(entry).fetchRefusal = refusal
   for (const [{ key, leaderEpoch }, { batches, acquired }] of delivered) {
     const response = Object.assign(responses.of(key), { batches, acquired, leaderEpoch })

@@ -266,3 +266,54 @@ test('a new leader counts the records that were deleted while no leader had the 
   await leader.worker('b').take()
   expect(leader.metric('gregor_share_given_up_records_total workers jobs deleted')).toBe(2)
 })
+
+test("a dead letter contains the worker's most recent error, or the reason why the last attempt had no result", async () => {
+  const leader = withDeadLetters({ configs: { ...copying, 'share.delivery.count.limit': 2 } })
+  leader.produce([{}, {}, {}, {}, { headers: { '__dlq.errors.detail': 'forged' } }])
+  const worker = leader.worker()
+  await worker.take()
+  await worker.settle('reject', '0', 'invalid')
+  await worker.settle('release', '1-3', 'first')
+  await worker.settle('reject', '4')
+  expect(await worker.take()).toBe('1-3#2')
+  await worker.settle('release', '1', 'second')
+  await worker.settle('release', '2')
+  await leader.pass(30_000)
+  expect(
+    Object.fromEntries(leader.letters.map((letter) => [fieldOf(letter, 'offset'), fieldOf(letter, 'detail')]))
+  ).toEqual({
+    0: 'invalid',
+    1: 'second',
+    2: 'attempt 1: first',
+    3: 'the lock expired before the worker reported a result\nattempt 1: first',
+    4: undefined
+  })
+})
+
+test('if a dead letter is too large, it omits the error text before it omits the job', async () => {
+  const leader = withDeadLetters({ configs: copying }, { 'max.message.bytes': 2000 })
+  leader.produce([1400, 1990].map((bytes) => ({ value: 'x'.repeat(bytes) })))
+  const worker = leader.worker()
+  await worker.settle('reject', await worker.take(), 'e'.repeat(500))
+  await leader.pass()
+  expect(leader.letters.map((letter) => [letter.value?.length, fieldOf(letter, 'detail')?.length])).toEqual([
+    [1400, undefined],
+    [undefined, 500]
+  ])
+})
+
+test('with a single attempt, a job that is running during a leader change is not delivered again', async () => {
+  const leader = withDeadLetters({ configs: { 'share.delivery.count.limit': 1 } })
+  leader.produce(2)
+  const worker = leader.worker()
+  expect(await worker.take()).toBe('0-1')
+  leader.log.changeLeader()
+  const other = leader.worker('other')
+  expect(await other.take()).toBe('')
+  expect(await worker.settle('accept', '0')).toBe('NONE')
+  await leader.pass(15_000)
+  expect(await other.take()).toBe('')
+  expect(leader.letters.map((letter) => [fieldOf(letter, 'offset'), fieldOf(letter, 'detail')])).toEqual([
+    ['1', 'the leader changed, and no worker reported a result']
+  ])
+})

@@ -300,3 +300,33 @@ describe('lock expiry', () => {
     expect([await worker.take(), await worker.take()]).toEqual(['0#3', '0-4 1-5'])
   })
 })
+
+test('a long lock survives a leader change if its holder renews it within 15 s', async () => {
+  const hourMs = 3_600_000
+  const leader = new Leader({ configs: { 'share.record.lock.duration.ms': 12 * hourMs } })
+  leader.produce(3)
+  const [holder, other] = [leader.worker('holder'), leader.worker('other')]
+  expect(await holder.take()).toBe('0-2')
+  leader.log.changeLeader()
+  expect(await other.take()).toBe('')
+  expect(await holder.settle('renew', '1')).toBe('NONE')
+  await leader.pass(15_000)
+  expect(await other.take()).toBe('0#2 2#2')
+  await other.settle('accept', '0 2')
+  await leader.pass(11 * hourMs)
+  expect(await other.take()).toBe('')
+  await leader.pass(hourMs)
+  expect(await other.take()).toBe('1#2')
+})
+
+test('a record gets 100 attempts at the default broker limits, even if the leader changes', async () => {
+  const leader = new Leader({ configs: { 'share.delivery.count.limit': 100 } })
+  leader.produce(1)
+  const worker = leader.worker()
+  let last = ''
+  for (let taken = await worker.take(); taken !== ''; taken = await worker.take()) {
+    await worker.settle('release', (last = taken))
+    if (taken === '0#50') leader.log.changeLeader()
+  }
+  expect(last).toBe('0#100')
+})

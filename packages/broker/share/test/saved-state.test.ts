@@ -158,7 +158,8 @@ describe('leader and coordinator changes', () => {
     const first = worker.answers()
     await leader.pass()
     await leader.pass(500)
-    expect(await first).toEqual([])
+    const holdUp = expect.stringContaining("cannot load the group's state")
+    expect(await first).toEqual([{ topicId: leader.key.topicId, partition: 0, leaderEpoch: 1, holdUp }])
     expect(leader.report()).toMatchObject({ startOffset: -1, problem: expect.any(String) })
     const second = worker.take({ waitMs: 5000 })
     leader.states.isAway = false

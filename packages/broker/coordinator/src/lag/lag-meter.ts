@@ -1,6 +1,7 @@
-import type { Clock, Logger, Metrics } from '@gregor/base'
+import { type Clock, groupBy, type Logger, type Metrics } from '@gregor/base'
 import { groupCoordinatorMetrics } from '../metrics.ts'
-import { byLeader, type CommittedPosition, type LagPorts } from './ports.ts'
+import { lagsAt, type PartitionLag } from './partition-lags.ts'
+import { byLeader, type GroupPosition, type LagPorts } from './ports.ts'
 import type { GroupPositions } from './positions.ts'
 
 interface LagMeterOptions {
@@ -14,17 +15,28 @@ interface LagMeterOptions {
   readonly logger: Logger
 }
 
-interface Lag {
-  readonly records: number
-  readonly seconds: number
-  /** The time lag as a fraction of the retention time. Only share groups have this value. */
-  readonly retentionUsed: number | undefined
+type Measured = GroupPosition & PartitionLag & { readonly group: string }
+
+interface Series {
+  readonly metric: (typeof groupCoordinatorMetrics)[
+    | 'lagRecords'
+    | 'lagSeconds'
+    | 'topicLagRecords'
+    | 'topicLagSeconds'
+    | 'lagUnknown'
+    | 'retentionUsed']
+  readonly labels: Readonly<Record<string, string>>
+  /** If undefined, the series is not exported. */
+  readonly value: number | undefined
 }
+
+/** Limits the number of series for a group that subscribes to many topics, for example by a pattern. */
+const TOPICS_MAX = 20
 
 /** Measures each group's offset lag and time lag. A scrape returns the last result and starts a new measurement. */
 export class LagMeter {
   private readonly options: LagMeterOptions
-  private readonly shown = new Set<string>()
+  private shown = new Map<string, Series>()
   private isMeasuring = false
 
   constructor(options: LagMeterOptions) {
@@ -43,7 +55,8 @@ export class LagMeter {
       const { groups, groupsMax, metrics } = this.options
       const all = groups()
       const measured = all.slice(0, groupsMax)
-      this.publish(await this.measure(measured))
+      const byGroup = groupBy(await this.measure(measured), ({ group }) => group)
+      this.publish([...byGroup].flatMap(([group, partitions]) => this.seriesOf(group, partitions)))
       metrics.gauge(groupCoordinatorMetrics.lagGroupsLeftOut).set(all.length - measured.length)
     } catch (error) {
       this.options.logger.debug({ err: error }, 'Could not measure group lag')
@@ -52,65 +65,70 @@ export class LagMeter {
     }
   }
 
-  private async measure(groups: readonly GroupPositions[]): Promise<ReadonlyMap<string, Lag>> {
-    const positions = await Promise.all(
+  private async measure(groups: readonly GroupPositions[]): Promise<Measured[]> {
+    const { ports, clock, logger } = this.options
+    const byGroup = await Promise.all(
       groups.map(async ({ group, read }) => (await read()).map((position) => ({ group, ...position })))
     )
-    const lags = new Map<string, Lag>()
+    const positions = byGroup.flat()
+    const lags = new Map<GroupPosition, PartitionLag | undefined>()
     await Promise.all(
-      byLeader(this.options.ports, positions.flat()).map(async ([leader, own]) => {
-        for (const [group, lag] of await this.measureAt(leader, own)) lags.set(group, sum(lags.get(group), lag))
+      byLeader(ports, positions).map(async ([leader, own]) => {
+        try {
+          const found = await lagsAt(ports, leader, own, () => clock.wallMs())
+          for (const [index, position] of own.entries()) lags.set(position, found[index])
+        } catch (error) {
+          logger.debug({ leader, err: error }, 'Could not query a partition leader for group lag')
+        }
       })
     )
-    return lags
+    return positions.map((position) => ({ ...position, ...lags.get(position) }))
   }
 
-  /** Returns the lag for one leader's partitions, or an empty list if the leader is unreachable. */
-  private async measureAt(leader: number, positions: readonly Position[]): Promise<readonly [string, Lag][]> {
-    const { ports, clock, logger } = this.options
-    const lags: [string, Lag][] = []
-    try {
-      const ends = await ports.stableEnds(leader, positions)
-      for (const [index, position] of positions.entries()) {
-        const end = ends[index]
-        if (end === undefined) continue
-        const records = Math.max(0, end - position.offset - (position.doneCount ?? 0))
-        const timestamp = records === 0 ? undefined : await ports.timestampAt(leader, position)
-        const seconds = timestamp === undefined ? 0 : Math.max(0, (clock.wallMs() - timestamp) / 1000)
-        const isShared = position.doneCount !== undefined
-        const retentionUsed = isShared ? (seconds * 1000) / Math.max(1, ports.retentionMs(position.topic)) : undefined
-        lags.push([position.group, { records, seconds, retentionUsed }])
-      }
-    } catch (error) {
-      logger.debug({ leader, err: error }, 'Could not query a partition leader for group lag')
-    }
-    return lags
+  private seriesOf(group: string, partitions: readonly Measured[]): Series[] {
+    const { lagRecords, lagSeconds, topicLagRecords, topicLagSeconds, lagUnknown, retentionUsed } =
+      groupCoordinatorMetrics
+    const topics = Array.from(
+      groupBy(partitions, ({ topic }) => topic),
+      ([topic, own]) => ({ topic, ...totalOf(own) })
+    )
+    const { records, seconds } = totalOf(partitions)
+    const isShareGroup = partitions.some((at) => at.doneCount !== undefined && at.seconds !== undefined)
+    const used = topics.map((at) => ((at.seconds ?? 0) * 1000) / Math.max(1, this.options.ports.retentionMs(at.topic)))
+    const worst = topics.toSorted((a, b) => (b.records ?? 0) - (a.records ?? 0)).slice(0, TOPICS_MAX)
+    return [
+      { metric: lagRecords, labels: { group }, value: records },
+      { metric: lagSeconds, labels: { group }, value: seconds },
+      { metric: lagUnknown, labels: { group }, value: partitions.filter((at) => at.seconds === undefined).length },
+      { metric: retentionUsed, labels: { group }, value: isShareGroup ? Math.max(...used) : undefined },
+      ...worst.flatMap(({ topic, ...lag }) => [
+        { metric: topicLagRecords, labels: { group, topic }, value: lag.records },
+        { metric: topicLagSeconds, labels: { group, topic }, value: lag.seconds }
+      ])
+    ]
   }
 
-  private publish(lags: ReadonlyMap<string, Lag>): void {
+  private publish(series: readonly Series[]): void {
     const { metrics } = this.options
-    for (const group of this.shown) {
-      if (lags.has(group)) continue
-      metrics.remove(groupCoordinatorMetrics.lagRecords, { group })
-      metrics.remove(groupCoordinatorMetrics.lagSeconds, { group })
-      metrics.remove(groupCoordinatorMetrics.retentionUsed, { group })
-      this.shown.delete(group)
+    const before = this.shown
+    this.shown = new Map()
+    for (const one of series) {
+      if (one.value === undefined) continue
+      metrics.gauge(one.metric, one.labels).set(one.value)
+      this.shown.set(JSON.stringify([one.metric.name, one.labels]), one)
     }
-    for (const [group, { records, seconds, retentionUsed }] of lags) {
-      metrics.gauge(groupCoordinatorMetrics.lagRecords, { group }).set(records)
-      metrics.gauge(groupCoordinatorMetrics.lagSeconds, { group }).set(seconds)
-      if (retentionUsed === undefined) metrics.remove(groupCoordinatorMetrics.retentionUsed, { group })
-      else metrics.gauge(groupCoordinatorMetrics.retentionUsed, { group }).set(retentionUsed)
-      this.shown.add(group)
-    }
+    for (const [key, { metric, labels }] of before) if (!this.shown.has(key)) metrics.remove(metric, labels)
   }
 }
 
-type Position = CommittedPosition & { readonly group: string }
-
-/** A group's offset lag is the sum of its partitions' offset lags. Its time lag is the largest of their time lags. */
-const sum = (before: Lag | undefined, { records, seconds, retentionUsed }: Lag): Lag => ({
-  records: (before?.records ?? 0) + records,
-  seconds: Math.max(before?.seconds ?? 0, seconds),
-  retentionUsed: retentionUsed === undefined ? undefined : Math.max(before?.retentionUsed ?? 0, retentionUsed)
-})
+/**
+ * The offset lag is the sum over the partitions, and the time lag is the maximum. A total of 0 is reported only if
+ * every partition was measured.
+ */
+function totalOf(lags: readonly PartitionLag[]): Record<keyof PartitionLag, number | undefined> {
+  const total = (name: keyof PartitionLag, combine: (a: number, b: number) => number): number | undefined => {
+    const value = lags.reduce((before, lag) => combine(before, lag[name] ?? 0), 0)
+    return value === 0 && lags.some((lag) => lag[name] === undefined) ? undefined : value
+  }
+  return { records: total('records', (a, b) => a + b), seconds: total('seconds', Math.max) }
+}

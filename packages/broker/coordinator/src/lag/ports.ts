@@ -1,4 +1,5 @@
 import { groupBy } from '@gregor/base'
+import type { OffsetLookup, PartitionClient } from './offset-lookups.ts'
 
 interface LagPartition {
   readonly topic: string
@@ -7,6 +8,11 @@ interface LagPartition {
 
 export interface CommittedPosition extends LagPartition {
   readonly offset: number
+}
+
+export interface GroupPosition extends LagPartition {
+  /** Undefined if the group has no offset in the partition. */
+  readonly offset: number | undefined
   /** The number of records beyond this offset that the share group has already completed. */
   readonly doneCount?: number
 }
@@ -19,8 +25,15 @@ export interface LagPorts {
   stableEnds(broker: number, partitions: readonly LagPartition[]): Promise<readonly (number | undefined)[]>
   /** Like `stableEnds`, but returns the high watermarks. */
   ends(broker: number, partitions: readonly LagPartition[]): Promise<readonly (number | undefined)[]>
-  /** Returns the timestamp, if known, of the batch at an offset, or of the oldest batch if the offset was deleted. */
-  timestampAt(broker: number, position: LagPartition & { readonly offset: number }): Promise<number | undefined>
+  /** Like `stableEnds`, but returns the log start offsets. */
+  starts(broker: number, partitions: readonly LagPartition[]): Promise<readonly (number | undefined)[]>
+  /**
+   * Returns the timestamp, if known, of the first committed record at or after an offset. Returns Infinity if there is
+   * no such record, for example because only transaction markers remain.
+   */
+  timestampAt(broker: number, position: CommittedPosition): Promise<number | undefined>
+  /** Returns the ListOffsets lookups of each client, in the same order as `clients`. */
+  lookupsOf(broker: number, clients: readonly PartitionClient[]): Promise<readonly (readonly OffsetLookup[])[]>
   /** Returns a topic's retention time, or Infinity if it is unlimited. */
   retentionMs(topic: string): number
 }

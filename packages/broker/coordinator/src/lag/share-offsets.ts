@@ -1,5 +1,5 @@
 import { ZERO_TOPIC_ID } from '@gregor/base'
-import { ErrorCode } from '@gregor/protocol'
+import { ErrorCode, isRedriveGroup } from '@gregor/protocol'
 import type {
   DescribeShareGroupOffsetsRequestGroup,
   DescribeShareGroupOffsetsResponsePartition,
@@ -9,7 +9,7 @@ import type { TopicsView } from '../group/cluster-view.ts'
 import { type Assignment, assignmentOf, intersect, namedLists, partitionsIn } from '../group/consumer/assignment.ts'
 import { stateKey } from '../group/share/state-calls.ts'
 import type { ShareStates, StateSummary } from '../share/share-states.ts'
-import { byLeader, type CommittedPosition, type LagPorts } from './ports.ts'
+import { byLeader, type GroupPosition, type LagPorts } from './ports.ts'
 
 export interface ShareOffsetPorts {
   readonly topics: TopicsView
@@ -50,11 +50,17 @@ export async function sharePositions(
   ports: ShareOffsetPorts,
   groupId: string,
   initialized: Assignment
-): Promise<readonly CommittedPosition[]> {
-  const starts = (await readStarts(ports, groupId, initialized)).filter(isCounted)
-  return starts.map(({ topic, partition, startOffset: offset, deliveryCompleteCount: doneCount }) => {
-    return { topic, partition, offset, doneCount }
-  })
+): Promise<readonly GroupPosition[]> {
+  const isRemovedCheckpoint = ({ errorCode, startOffset }: Start): boolean =>
+    isRedriveGroup(groupId) && errorCode === ErrorCode.NONE && startOffset < 0
+  const starts = await readStarts(ports, groupId, initialized)
+  return starts
+    .filter((start) => !isRemovedCheckpoint(start))
+    .map((start) => {
+      const { topic, partition, startOffset, deliveryCompleteCount } = start
+      const offset = isCounted(start) ? startOffset : undefined
+      return { topic, partition, offset, doneCount: Math.max(0, deliveryCompleteCount) }
+    })
 }
 
 function readStarts({ topics, states }: ShareOffsetPorts, groupId: string, partitions: Assignment): Promise<Start[]> {

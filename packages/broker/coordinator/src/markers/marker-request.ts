@@ -49,9 +49,9 @@ export function responseCodes(response: WriteTxnMarkersResponse): (marker: Marke
 /**
  * The meaning of a marker's error code. 'superseded' means that the partition has a later producer epoch, so the
  * transaction has already ended in that partition. 'fenced' means that a later coordinator has taken over the
- * transaction.
+ * transaction. 'mirrored' means that the topic has become a mirror, whose transactions only its source ends.
  */
-type MarkerOutcome = 'written' | 'superseded' | 'fenced' | 'retry'
+type MarkerOutcome = 'written' | 'superseded' | 'fenced' | 'mirrored' | 'retry'
 
 export function markerOutcome(errorCode: number): MarkerOutcome {
   switch (errorCode) {
@@ -62,6 +62,8 @@ export function markerOutcome(errorCode: number): MarkerOutcome {
       return 'superseded'
     case ErrorCode.TRANSACTION_COORDINATOR_FENCED:
       return 'fenced'
+    case ErrorCode.POLICY_VIOLATION:
+      return 'mirrored'
     default:
       return 'retry'
   }

@@ -189,6 +189,10 @@ export class MarkerWriter {
       )
       return this.done(item)
     }
+    if (outcome === 'mirrored') {
+      this.options.logger.warn(fields, 'The transaction has no effect on one of its topics, which has become a mirror')
+      return this.done(item)
+    }
     this.options.logger.debug(fields, 'Failed to write a transaction marker; retrying')
     return this.strand(item)
   }

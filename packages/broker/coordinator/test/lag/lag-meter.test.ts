@@ -4,21 +4,21 @@ import { LagMeter } from '../../src/lag/lag-meter.ts'
 import type { LagPorts } from '../../src/lag/ports.ts'
 import type { GroupPositions } from '../../src/lag/positions.ts'
 
-/** Stores gauge values by name and group. */
+/** Stores gauge values by name and labels. */
 class Shown {
   readonly values = new Map<string, number>()
   readonly metrics: Metrics = {
     ...noMetrics,
     gauge: ({ name }, labels): Gauge => ({
       ...noMetrics.gauge({ name, type: 'gauge', help: '' }),
-      set: (value: number) => void this.values.set(`${name} ${labels?.['group'] ?? ''}`.trim(), value)
+      set: (value: number) => void this.values.set([name, ...Object.values(labels ?? {})].join(' '), value)
     }),
-    remove: ({ name }, labels) => void this.values.delete(`${name} ${labels['group']}`)
+    remove: ({ name }, labels) => void this.values.delete([name, ...Object.values(labels)].join(' '))
   }
 }
 
 const nowMs = 1_000_000
-const group = (name: string, ...offsets: readonly number[]): GroupPositions => ({
+const group = (name: string, ...offsets: readonly (number | undefined)[]): GroupPositions => ({
   group: name,
   read: () => offsets.map((offset, partition) => ({ topic: 't', partition, offset }))
 })
@@ -32,6 +32,8 @@ function ports(requested: string[] = []): LagPorts {
       return Promise.resolve(partitions.map(() => 10))
     },
     ends: () => Promise.reject(new Error('The metrics end at the last stable offsets')),
+    starts: (_broker, partitions) => Promise.resolve(partitions.map(({ topic }) => (topic === 'empty' ? 10 : 0))),
+    lookupsOf: () => Promise.resolve([]),
     retentionMs: (topic) => (topic === 'kept' ? Infinity : 20_000),
     timestampAt: (broker, { offset }) => {
       requested.push(`time of ${offset} at ${broker}`)
@@ -67,6 +69,12 @@ test('record lag is the sum over all partitions, and time lag is the maximum', a
   expect(Object.fromEntries(shown.values)).toEqual({
     'gregor_group_lag_records a': 9,
     'gregor_group_lag_seconds a': 6,
+    'gregor_group_topic_lag_records a t': 9,
+    'gregor_group_topic_lag_seconds a t': 6,
+    'gregor_group_lag_unknown_partitions a': 1,
+    'gregor_group_topic_lag_records b t': 0,
+    'gregor_group_topic_lag_seconds b t': 0,
+    'gregor_group_lag_unknown_partitions b': 0,
     'gregor_group_lag_records b': 0,
     'gregor_group_lag_seconds b': 0,
     gregor_group_lag_groups_left_out: 0
@@ -83,6 +91,9 @@ test('group.lag.metrics.groups.max: groups beyond the limit are counted, but the
   current.groups = [group('b', 9)]
   await lag.refresh()
   expect(Object.fromEntries(shown.values)).toEqual({
+    'gregor_group_topic_lag_records b t': 1,
+    'gregor_group_topic_lag_seconds b t': 1,
+    'gregor_group_lag_unknown_partitions b': 0,
     'gregor_group_lag_records b': 1,
     'gregor_group_lag_seconds b': 1,
     gregor_group_lag_groups_left_out: 0
@@ -127,4 +138,28 @@ test('share groups report how close their oldest record is to deletion', async (
   current.groups = [group('a', 0)]
   await lag.refresh()
   expect(ratios()).toEqual([])
+})
+
+test.each<[string, GroupPositions]>([
+  ['has no leader', group('a', 10, 10, 10)],
+  ['has no offset', group('a', 10, undefined)],
+  ['has an offset beyond its end', group('a', 10, 11)]
+])('a lag of 0 is not reported if a partition %s', async (_, positions) => {
+  const ends: LagPorts['ends'] = (_broker, partitions) => Promise.resolve(partitions.map(() => 10))
+  const { lag, shown } = meter([positions], { ports: { ...ports(), ends } })
+  await lag.refresh()
+  expect(Object.fromEntries(shown.values)).toEqual({
+    'gregor_group_lag_unknown_partitions a': 1,
+    gregor_group_lag_groups_left_out: 0
+  })
+})
+
+test('only the 20 topics with the largest lag have their own series', async () => {
+  const read = () =>
+    Array.from({ length: 300 }, (_, n) => ({ topic: `t${n}`, partition: 0, offset: n === 299 ? 0 : 9 }))
+  const { lag, shown } = meter([{ group: 'a', read }])
+  await lag.refresh()
+  expect([...shown.values.keys()].filter((name) => name.includes('topic_lag_records'))).toHaveLength(20)
+  expect(shown.values.get('gregor_group_topic_lag_records a t299')).toBe(10)
+  expect(shown.values.get('gregor_group_lag_records a')).toBe(309)
 })

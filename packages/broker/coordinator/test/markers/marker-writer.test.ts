@@ -224,6 +224,16 @@ describe('MarkerWriter', () => {
     expect(cluster.written).toEqual(['t 0'])
   })
 
+  test('does not retry a marker for a topic that has become a mirror', async () => {
+    const cluster = new Cluster()
+    cluster.lead(1, 'a-0')
+    cluster.writer.write(task('t', 10, [0]), 0)
+    await cluster.run()
+    cluster.sent[0]?.answer({ 'a-0': ErrorCode.POLICY_VIOLATION })
+    await cluster.run(10_000)
+    expect([cluster.written, cluster.asked()]).toEqual([['t 0'], ['1: a-0']])
+  })
+
   test('does not report the markers as written if the next coordinator has already taken over the transaction', async () => {
     const cluster = new Cluster()
     cluster.lead(1, 'a-0')

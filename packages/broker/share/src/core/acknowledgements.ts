@@ -8,10 +8,13 @@ export const AcknowledgeType = { gap: 0, accept: 1, release: 2, reject: 3, renew
 /** Mirrors the request format: either one type for all offsets, or one type per offset. */
 export interface AcknowledgementBatch extends OffsetRange {
   readonly acknowledgeTypes: ArrayLike<number>
+  /** Why the worker released or rejected the records. Only Gregor's own clients send it. */
+  readonly errorText?: string | null
 }
 
 export interface Acknowledgement extends OffsetRange {
   readonly type: number
+  readonly errorText?: string
 }
 
 export interface Refusal {
@@ -35,7 +38,7 @@ export function readAcknowledgements(
       }
       if (type === AcknowledgeType.renew && !mayRenew)
         return err(invalid('A request that renews locks must set IsRenewAck'))
-      read.push(acknowledgement)
+      read.push(batch.errorText ? { ...acknowledgement, errorText: batch.errorText } : acknowledgement)
     }
   }
   return ok(read)

@@ -25,15 +25,17 @@ export function admitBatch(state: ShareState, records: Buffer, batch: BatchHeade
     recordsMax: RECORDS_MAX
   })
   if (traits === 'unreadable' && keys) admitUnknownKeys(state, batch, now)
-  else if (typeof traits === 'string') admitPlain(state, batch.lastOffset)
+  else if (typeof traits === 'string') admitPlain(state, batch.lastOffset, now)
   else admitRecords(state, traits, batch, now)
   return bytes
 }
 
-function admitPlain({ position, window }: ShareState, upToOffset: number): void {
+function admitPlain(state: ShareState, upToOffset: number, now: Now): void {
+  const { position, window } = state
   while (position.offset <= upToOffset) {
     const lastOffset = Math.min(upToOffset, position.lastAlike)
-    window.move(new RecordRange(position.offset, lastOffset, position.deliveryCount), 'available')
+    const range = new RecordRange(position.offset, lastOffset, position.deliveryCount)
+    if (!state.inheritLock(range, now)) window.move(range, 'available')
     position.advance(lastOffset + 1)
   }
 }

@@ -1,6 +1,7 @@
 import { type BatchHeader, batchesOf, isControl, isTransactional } from '@gregor/protocol'
 import type { FetchOutcome } from '@gregor/replication'
 import type { SharePartitionReport } from '../reports.ts'
+import type { Refusal } from './acknowledgements.ts'
 import { admitBatch, waitsForUnknownKeys } from './admit.ts'
 import type { AcquiredRange, Delivery } from './delivery.ts'
 import type { Now } from './now.ts'
@@ -14,8 +15,8 @@ export interface Delivered {
   readonly batches: Buffer[]
   readonly acquired: AcquiredRange[]
   bytes: number
-  /** Set only if the deliveries need to be saved. Resolves with whether the save succeeded. */
-  saved?: Promise<boolean>
+  /** Set only if the deliveries need to be saved. Resolves with the error if the save failed. */
+  saved?: Promise<Refusal | undefined>
   /** The last offset of the last batch, or -1 if there are no batches. */
   lastOffset: number
 }
@@ -28,9 +29,16 @@ export interface Read extends Pick<FetchOutcome, 'records' | 'aborted'> {
 const INSPECTED_BYTES_MAX = 1024 * 1024
 
 /** Returns the reason why the leader is not reading new records. `isLowOnMemory` means that the budget is used up. */
-export function stallOf(state: ShareState, isLowOnMemory: boolean): SharePartitionReport['stall'] {
+export function stallOf(
+  state: ShareState,
+  isLowOnMemory: boolean
+): Exclude<SharePartitionReport['stall'], 'open-transaction'> {
+  return state.locksLeft <= 0 ? 'locks' : windowStallOf(state, isLowOnMemory)
+}
+
+/** Returns the reason why the window has no space for more records, regardless of how many are locked. */
+export function windowStallOf(state: ShareState, isLowOnMemory: boolean): 'waiting-records' | 'memory' | undefined {
   const { window, rules } = state
-  if (state.locksLeft <= 0) return 'locks'
   if (window.waitingRecords > rules.waitingRecordsMax || waitsForUnknownKeys(state)) return 'waiting-records'
   return isLowOnMemory && window.open.size > rules.config['share.partition.max.record.locks'] ? 'memory' : undefined
 }
@@ -67,7 +75,10 @@ export function deliver(
   runs.end()
 }
 
-/** Adds the records from a read to the window, but does not acquire any of them. */
+/**
+ * Adds the records from a read to the window, but does not acquire any of them. The lock limit does not apply, because
+ * released records also inherit locks, and any number of them can come before a record that a worker still holds.
+ */
 export function admitRead(
   state: ShareState,
   read: Read,
@@ -75,7 +86,7 @@ export function admitRead(
 ): void {
   let inspectedBytes = 0
   for (const batch of batchesForMembers(state, read)) {
-    if (batch.lastOffset >= state.position.offset && stallOf(state, at.isLowOnMemory) === undefined)
+    if (batch.lastOffset >= state.position.offset && windowStallOf(state, at.isLowOnMemory) === undefined)
       inspectedBytes += admitBatch(state, read.records, batch, at.now)
     if (state.position.offset <= batch.lastOffset || inspectedBytes >= INSPECTED_BYTES_MAX) return
   }

@@ -1,4 +1,4 @@
-import type { ShareGroupConfig } from '@gregor/config'
+import { keepsEveryLock, type ShareGroupConfig } from '@gregor/config'
 
 export interface GroupRules {
   readonly config: ShareGroupConfig
@@ -11,3 +11,6 @@ export interface GroupRules {
 export const readsCommitted = ({ config }: GroupRules): boolean => config['share.isolation.level'] === 'read_committed'
 
 export const ordersByKey = ({ config }: GroupRules): boolean => config['share.ordering'] === 'key'
+
+/** Whether deliveries are saved, so that the next leader can honor their locks. */
+export const savesDeliveries = (rules: GroupRules): boolean => ordersByKey(rules) || keepsEveryLock(rules.config)

@@ -1,7 +1,9 @@
+import { keepsEveryLock } from '@gregor/config'
 import { DeliveryState, type SavedState, type StateChange } from '@gregor/coordinator'
 import { ErrorCode, HTTP_MEMBER_CLIENT_PREFIX } from '@gregor/protocol'
 import type { Holder } from '../reports.ts'
 import { AcknowledgeType, type Acknowledgement, type Refusal } from './acknowledgements.ts'
+import { AttemptErrors } from './attempt-errors.ts'
 import type { AcquiredRange, Delivery } from './delivery.ts'
 import type { Now } from './now.ts'
 import { ReadPosition } from './read-position.ts'
@@ -9,7 +11,7 @@ import { type Lock, type OffsetRange, RecordRange, sizeOf } from './record-range
 import { RecordWindow } from './record-window.ts'
 import { RetentionWatch } from './retention-watch.ts'
 import { backoffMs, recordsPerAttempt } from './retry-rules.ts'
-import { type GroupRules, ordersByKey } from './rules.ts'
+import { type GroupRules, ordersByKey, savesDeliveries } from './rules.ts'
 import { UnsavedChanges } from './unsaved-changes.ts'
 
 /** Why the group gave up on a record. */
@@ -37,6 +39,12 @@ export interface Save {
  */
 const DUE_RANGES_MAX = 2000
 
+/**
+ * How long a new leader waits for workers to take over their locks, unless the order of a key depends on the lock. The
+ * wait is short because it also delays records that no worker holds.
+ */
+const TAKEOVER_MS = 15_000
+
 /** The placeholder owner of locks that a previous leader may have granted. Lock owners are not persisted. */
 const UNKNOWN_HOLDER: Holder = { memberId: '', clientId: 'a worker of the previous leader', host: 'unknown' }
 
@@ -49,12 +57,14 @@ const UNKNOWN_HOLDER: Holder = { memberId: '', clientId: 'a worker of the previo
  *
  * If the group orders records by key, the start of a delivery is saved too. A new leader then keeps the record locked
  * for one more lock duration. Otherwise the key's next record could be delivered while a worker is still processing the
- * previous one. The worker takes over the lock by acknowledging or renewing the record.
+ * previous one. The worker takes over the lock by acknowledging or renewing the record. The same applies to all
+ * records of a group with a single attempt or with long locks, but the worker then has only `TAKEOVER_MS`.
  */
 export class ShareState {
   rules: GroupRules
   readonly window = new RecordWindow()
   readonly retention = new RetentionWatch()
+  readonly errors = new AttemptErrors()
   readonly position: ReadPosition
   readonly #observer: ShareObserver
   readonly #causes = new WeakMap<RecordRange, Cause>()
@@ -63,8 +73,8 @@ export class ShareState {
   #logStartOffset = 0
   /** No lock expires before this time. */
   #lockEndMs = Infinity
-  /** The time at which the locks inherited from previous leaders expire, and the last offset that may be locked. */
-  readonly #inherited: { readonly endMs: number; readonly lastOffset: number }
+  /** The time at which this leader inherited the locks of previous leaders, and the last offset that may be locked. */
+  readonly #inherited: { readonly sinceMs: number; readonly lastOffset: number }
 
   /** `startOffset` is the saved start offset. If none was saved, the caller chooses one. */
   constructor(options: {
@@ -80,7 +90,7 @@ export class ShareState {
     this.#savedStartOffset = saved.startOffset
     this.position = new ReadPosition(options.startOffset, saved.stateBatches)
     const tried = saved.stateBatches.findLast((one) => one.deliveryState === DeliveryState.available)
-    this.#inherited = { endMs: this.#endOfLock(options.now), lastOffset: tried?.lastOffset ?? -1 }
+    this.#inherited = { sinceMs: options.now.monotonicMs, lastOffset: tried?.lastOffset ?? -1 }
     for (const { firstOffset, lastOffset, deliveryState, deliveryCount } of saved.stateBatches) {
       if (deliveryState !== DeliveryState.archiving) continue
       this.window.move(new RecordRange(firstOffset, lastOffset, deliveryCount), 'archiving')
@@ -164,7 +174,9 @@ export class ShareState {
         continue
       }
       if (holder !== UNKNOWN_HOLDER) this.#observer.timedOut(sizeOf(range))
-      this.#release(range, holder === UNKNOWN_HOLDER ? 'offer' : 'backoff')
+      if (holder === UNKNOWN_HOLDER)
+        this.#takeBack(range, 'offer', 'the leader changed, and no worker reported a result')
+      else this.#takeBack(range, 'backoff', 'the lock expired before the worker reported a result')
     }
   }
 
@@ -176,18 +188,24 @@ export class ShareState {
 
   /** Whether an unread record at or after `offset` may still have a lock that a previous leader granted. */
   mayInheritLocks(now: Now, offset = this.position.offset): boolean {
-    const { endMs, lastOffset } = this.#inherited
-    const isUnread = offset >= this.position.offset && offset <= lastOffset
-    return isUnread && now.monotonicMs < endMs && ordersByKey(this.rules)
+    const isUnread = offset >= this.position.offset && offset <= this.#inherited.lastOffset
+    return isUnread && savesDeliveries(this.rules) && now.monotonicMs < this.#endOfInherited(ordersByKey(this.rules))
   }
 
-  /** Locks a newly read record and returns true if a member may still hold a lock that a previous leader granted. */
+  #endOfInherited(isOrdered: boolean): number {
+    const lockMs = this.rules.config['share.record.lock.duration.ms']
+    return this.#inherited.sinceMs + (isOrdered ? lockMs : Math.min(lockMs, TAKEOVER_MS))
+  }
+
+  /** Locks a newly read range and returns true if a member may still hold a lock that a previous leader granted. */
   inheritLock(range: RecordRange, now: Now): boolean {
-    const { endMs } = this.#inherited
-    const isNext = range.key !== undefined && this.window.keys.oldest(range.key) === range
-    if (!isNext || range.deliveryCount === 0 || now.monotonicMs >= endMs) return false
+    if (range.deliveryCount === 0) return false
+    const { key } = range
+    const endMs = this.#endOfInherited(key !== undefined)
+    const mayBeHeld = key === undefined ? keepsEveryLock(this.rules.config) : this.window.keys.oldest(key) === range
+    if (!mayBeHeld || now.monotonicMs >= endMs) return false
     this.window.move(range, 'acquired')
-    range.lock = { holder: UNKNOWN_HOLDER, sinceWallMs: now.wallMs, endMs, records: 1 }
+    range.lock = { holder: UNKNOWN_HOLDER, sinceWallMs: now.wallMs, endMs, records: sizeOf(range) }
     this.#lockEndMs = Math.min(this.#lockEndMs, endMs)
     return true
   }
@@ -214,10 +232,23 @@ export class ShareState {
       lock.records += sizeOf(range)
       this.#lockEndMs = Math.min(this.#lockEndMs, lock.endMs)
       if (++range.deliveryCount === limit) this.#observer.lastAttempt(sizeOf(range))
-      if (range.key !== undefined) this.#unsaved.add(range, DeliveryState.available, range.deliveryCount)
+      if (range.key !== undefined || keepsEveryLock(this.rules.config))
+        this.#unsaved.add(range, DeliveryState.available, range.deliveryCount)
       delivery.take(range, acquired)
     }
     return delivery.recordsLeft > 0 && this.locksLeft > 0
+  }
+
+  /** Takes back records that were acquired but never sent to the member. The attempt does not count. */
+  undoDelivery(memberId: string, offsets: OffsetRange): void {
+    for (const held of this.window.acquired.between(offsets.firstOffset, offsets.lastOffset)) {
+      if (held.lock!.holder.memberId !== memberId) continue
+      const range = this.window.carve(held, offsets)
+      range.deliveryCount--
+      // The coordinator keeps the highest delivery count, so the retried write must not contain this delivery.
+      this.#unsaved.discard(range)
+      this.#release(range, 'offer')
+    }
   }
 
   /** Skips offsets that were compacted away, or that hold markers or aborted records. */
@@ -243,8 +274,10 @@ export class ShareState {
     }
     for (const acknowledgement of acknowledgements) {
       for (const held of this.window.acquired.between(acknowledgement.firstOffset, acknowledgement.lastOffset)) {
-        if (held.lock!.holder === UNKNOWN_HOLDER) held.lock = { ...held.lock!, holder }
-        this.#apply(this.window.carve(held, acknowledgement), acknowledgement.type, now)
+        const range = this.window.carve(held, acknowledgement)
+        if (range.lock!.holder === UNKNOWN_HOLDER) range.lock = { ...range.lock!, holder }
+        if (acknowledgement.errorText !== undefined) this.errors.set(range, acknowledgement.errorText)
+        this.#apply(range, acknowledgement.type, now)
       }
     }
     return undefined
@@ -256,22 +289,21 @@ export class ShareState {
       const { holder } = range.lock!
       // An HTTP worker may still be processing the record, even though the broker that delivered it has stopped.
       const mayStillBeProcessed = range.key !== undefined && holder.clientId.startsWith(HTTP_MEMBER_CLIENT_PREFIX)
-      if (holder.memberId === memberId && !mayStillBeProcessed) this.#release(range, 'offer')
+      if (holder.memberId === memberId && !mayStillBeProcessed)
+        this.#takeBack(range, 'offer', 'the worker disconnected before it reported a result')
     }
   }
 
   #check(memberId: string, { firstOffset, lastOffset, type }: Acknowledgement): Refusal | undefined {
-    if (type === AcknowledgeType.renew && !this.rules.config['share.renew.acknowledge.enable']) {
-      const errorMessage =
-        'The group does not allow members to renew locks. Set its config share.renew.acknowledge.enable=true'
-      return { errorCode: ErrorCode.INVALID_RECORD_STATE, errorMessage }
-    }
+    const mayOnlyClaim = type === AcknowledgeType.renew && !this.rules.config['share.renew.acknowledge.enable']
     // Ignore records that were deleted from the log, because the member cannot know about the deletion.
     let offset = Math.max(firstOffset, this.#logStartOffset)
     while (offset <= lastOffset) {
       const held = this.window.acquired.from(offset)
       if (held === undefined || held.firstOffset > offset || !mayAcknowledge(memberId, held.lock!))
         return notHeld(offset)
+      // A worker claims its lock at a new leader with a renewal, so that one renewal is always allowed.
+      if (mayOnlyClaim && held.lock!.holder !== UNKNOWN_HOLDER) return renewalsDisabled
       offset = held.lastOffset + 1
     }
     return undefined
@@ -290,6 +322,13 @@ export class ShareState {
 
   #endOfLock({ monotonicMs }: Now): number {
     return monotonicMs + this.rules.config['share.record.lock.duration.ms']
+  }
+
+  /** Ends a delivery that was not acknowledged. If that was the last attempt, the dead letter says why it ended. */
+  #takeBack(range: RecordRange, next: 'offer' | 'backoff', why: string): void {
+    if (range.deliveryCount >= this.rules.config['share.delivery.count.limit'])
+      this.errors.setUnacknowledged(range, why)
+    this.#release(range, next)
   }
 
   #release(range: RecordRange, next: 'offer' | 'backoff'): void {
@@ -311,6 +350,7 @@ export class ShareState {
 
   #finish(range: RecordRange, deliveryState: number): void {
     this.window.move(range, 'done')
+    this.errors.forget(range)
     this.#unsaved.add(range, deliveryState, range.deliveryCount)
     if (range.key !== undefined) this.#unsaved.whenSaved(range, 'end-turn')
   }
@@ -388,6 +428,11 @@ export class ShareState {
 
 const mayAcknowledge = (memberId: string, { holder }: Lock): boolean =>
   holder.memberId === memberId || holder === UNKNOWN_HOLDER
+
+const renewalsDisabled: Refusal = {
+  errorCode: ErrorCode.INVALID_RECORD_STATE,
+  errorMessage: 'The group does not allow members to renew locks. Set its config share.renew.acknowledge.enable=true'
+}
 
 export const notHeld = (offset: number): Refusal => ({
   errorCode: ErrorCode.INVALID_RECORD_STATE,

@@ -27,6 +27,16 @@ export class UnsavedChanges {
     else this.#batches.push({ firstOffset, lastOffset, deliveryState, deliveryCount })
   }
 
+  /** Drops the changes to these offsets. */
+  discard({ firstOffset, lastOffset }: OffsetRange): void {
+    this.#batches = this.#batches.flatMap((batch) =>
+      [
+        { ...batch, lastOffset: Math.min(batch.lastOffset, firstOffset - 1) },
+        { ...batch, firstOffset: Math.max(batch.firstOffset, lastOffset + 1) }
+      ].filter((part) => part.firstOffset <= part.lastOffset)
+    )
+  }
+
   whenSaved(range: RecordRange, next: AfterSave['next']): void {
     this.#afterwards.push({ range, next })
   }

@@ -2,6 +2,7 @@ import { ok } from '@gregor/base'
 import type { SharePartitionKey } from '@gregor/coordinator'
 import type { TopicImage } from '@gregor/metadata'
 import { BATCH_HEADER_BYTES, BatchBuilder } from '@gregor/protocol'
+import type { AttemptErrors } from '../core/attempt-errors.ts'
 import { type OffsetRange, sizeOf } from '../core/record-range.ts'
 import type { DeadRange, ShareState } from '../core/share-state.ts'
 import type { QueueMeters } from '../metrics/queue-meters.ts'
@@ -72,7 +73,7 @@ export class DeadLetterWriter {
     this.#isWriting = false
   }
 
-  async #attempt({ rules }: ShareState, dead: readonly DeadRange[]): Promise<Attempt> {
+  async #attempt({ rules, errors }: ShareState, dead: readonly DeadRange[]): Promise<Attempt> {
     const { ports, key } = this.#options
     const outcome = (ranges: readonly OffsetRange[], obstacle?: Obstacle): Attempt => ({
       settled: obstacle?.isTransient === true ? [] : ranges,
@@ -86,7 +87,7 @@ export class DeadLetterWriter {
     const copiesRecords = rules.config['errors.deadletterqueue.copy.record.enable']
     const copies = copiesRecords ? await readCopies(ports.replicas, key, dead) : ok(NO_COPIES)
     if (!copies.ok) return outcome(dead, copies.error)
-    const { batch, ranges } = this.#pack(dead, copies.value, target.value)
+    const { batch, ranges } = this.#pack(dead, { copies: copies.value, errors }, target.value)
     const refusal = await ports.deadLetterTopics.write(
       target.value,
       key.partition % target.value.partitions.length,
@@ -95,11 +96,12 @@ export class DeadLetterWriter {
     return outcome(ranges, refusal && obstacleOf(`${target.value.name} is not accepting writes`, refusal))
   }
 
-  /**
-   * Packs as many dead letters as possible into a batch. If a dead letter would be too large, it is written without the
-   * original record.
-   */
-  #pack(dead: readonly DeadRange[], copies: Copies, target: TopicImage): { batch: Buffer; ranges: OffsetRange[] } {
+  /** Packs as many dead letters as possible into a batch. */
+  #pack(
+    dead: readonly DeadRange[],
+    { copies, errors }: { readonly copies: Copies; readonly errors: AttemptErrors },
+    target: TopicImage
+  ): { batch: Buffer; ranges: OffsetRange[] } {
     const { ports, key, topic } = this.#options
     const bytesMax = ports.deadLetterTopics.configOf(target.name)['max.message.bytes']
     const timestamp = ports.clock.wallMs()
@@ -109,8 +111,10 @@ export class DeadLetterWriter {
       let offset = firstOffset
       for (; offset <= Math.min(lastOffset, copies.lastOffset); offset++) {
         const origin = { groupId: key.groupId, topic, partition: key.partition, offset, deliveryCount, cause }
-        let letter = deadLetter(origin, timestamp, copies.records.get(offset))
-        if (BATCH_HEADER_BYTES + letterBytes(letter) > bytesMax) letter = deadLetter(origin, timestamp)
+        const letter = deadLetter(
+          { ...origin, errorText: errors.textOf(offset, deliveryCount) },
+          { timestamp, copy: copies.records.get(offset), bytesMax: bytesMax - BATCH_HEADER_BYTES }
+        )
         if (builder.count > 0 && builder.bytes + letterBytes(letter) > bytesMax) break
         builder.add(letter)
       }

@@ -8,9 +8,13 @@ export interface Origin {
   readonly offset: number
   readonly deliveryCount: number
   readonly cause: Cause
+  /** The error of the last failed attempt. */
+  readonly errorText?: string | undefined
 }
 
 const PREFIX = '__dlq.errors.'
+/** Kafka does not write this header. */
+const DETAIL = `${PREFIX}detail`
 
 /** The first two messages are the same as Kafka's. */
 const MESSAGES: Readonly<Record<Cause, string>> = {
@@ -22,15 +26,34 @@ const MESSAGES: Readonly<Record<Cause, string>> = {
   deleted: 'Offset was deleted from its topic before it was due.'
 }
 
-/** Builds the dead letter for a record (KIP-1191), including a copy of the record if one is given. */
-export function deadLetter(origin: Origin, timestamp: number, copy?: KafkaRecord): NewRecord {
-  const { topic, partition, offset, groupId: group, deliveryCount, cause } = origin
+/**
+ * Builds the dead letter for a record (KIP-1191), including a copy of the record if one is given. If the dead letter
+ * would exceed `bytesMax`, the error text is omitted, or else the copy, or else both.
+ */
+export function deadLetter(
+  origin: Origin,
+  {
+    timestamp,
+    copy,
+    bytesMax
+  }: { readonly timestamp: number; readonly copy: KafkaRecord | undefined; readonly bytesMax: number }
+): NewRecord {
+  const complete = build(origin, timestamp, copy)
+  if (letterBytes(complete) <= bytesMax) return complete
+  const withoutError = { ...origin, errorText: undefined }
+  const smaller = [build(withoutError, timestamp, copy), build(origin, timestamp)]
+  return smaller.find((letter) => letterBytes(letter) <= bytesMax) ?? build(withoutError, timestamp)
+}
+
+function build(origin: Origin, timestamp: number, copy?: KafkaRecord): NewRecord {
+  const { topic, partition, offset, groupId: group, deliveryCount, cause, errorText } = origin
   const fields = { topic, partition, offset, group, 'delivery.count': deliveryCount, message: MESSAGES[cause] }
   const ours = Object.entries(fields).map(([name, value]) => ({
     key: PREFIX + name,
     value: Buffer.from(String(value))
   }))
-  const theirs = copy?.headers.filter(({ key }) => ours.every((header) => header.key !== key)) ?? []
+  if (errorText !== undefined) ours.push({ key: DETAIL, value: Buffer.from(errorText) })
+  const theirs = copy?.headers.filter(({ key }) => key !== DETAIL && ours.every((header) => header.key !== key)) ?? []
   return { timestamp, key: copy?.key ?? null, value: copy?.value ?? null, headers: [...theirs, ...ours] }
 }
 

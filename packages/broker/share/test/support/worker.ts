@@ -56,10 +56,10 @@ export class Worker {
   }
 
   /** Acknowledges offsets in the format that `take` returns. Resolves with the error name. */
-  settle(verdict: Verdict, offsets: string): Promise<string> {
+  settle(verdict: Verdict, offsets: string, errorText: string | null = null): Promise<string> {
     const batches = offsets.split(' ').map((range) => {
       const [firstOffset = 0, lastOffset = firstOffset] = range.split('#')[0]!.split('-').map(Number)
-      return { firstOffset, lastOffset, acknowledgeTypes: [AcknowledgeType[verdict]] }
+      return { firstOffset, lastOffset, acknowledgeTypes: [AcknowledgeType[verdict]], errorText }
     })
     return this.acknowledge(batches, { isRenewAck: verdict === 'renew' })
   }

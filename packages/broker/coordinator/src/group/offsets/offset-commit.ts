@@ -1,3 +1,4 @@
+import { parseLinkMemberId } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import type { OffsetCommitRequest } from '@gregor/protocol/messages/offset-commit'
 import { GroupStateName } from '../classic/classic-group.ts'
@@ -9,12 +10,17 @@ import type { GroupContext } from '../context.ts'
 import { groupExists, groupTypeOf } from '../groups.ts'
 import type { OffsetCommitInput } from '../inputs.ts'
 import { appendOffsets, commitFailure } from './append-offsets.ts'
+import { admitLinkCommit } from './link-commit.ts'
 
 /** From this version on, clients understand the error GROUP_ID_NOT_FOUND (KIP-848). */
 const GROUP_ID_NOT_FOUND_VERSION = 9
 
 export function commitOffsets(context: GroupContext, { request, requestId, version }: OffsetCommitInput): void {
-  const rejection = validateCommit(context, request, version)
+  const link = request.generationIdOrMemberEpoch < 0 ? parseLinkMemberId(request.memberId) : undefined
+  const rejection =
+    link === undefined
+      ? validateCommit(context, request, version)
+      : admitLinkCommit(context, request.groupId, link.adoptedAtMs)
   if (rejection !== ErrorCode.NONE) {
     context.respond(requestId, commitFailure(request, rejection))
     return
