@@ -1,7 +1,7 @@
 import { addressText } from '@gregor/base'
 import { type Api, decodeResponse, encodeRequest, ErrorCode } from '@gregor/protocol'
 import { ApiVersionsApi, type ApiVersionsResponse } from '@gregor/protocol/messages/api-versions'
-import { KafkaError } from './errors.ts'
+import { BrokerTooOldError, KafkaError } from './errors.ts'
 import type { Address } from './address.ts'
 import { checked } from './checked.ts'
 import type { Connection, VersionRange } from './connection.ts'
@@ -18,19 +18,24 @@ export interface Wire {
   close(): void
 }
 
-/** Kafka has supported this version since 2.4. Older brokers reply with an error in the version 0 format. */
+/** Kafka has supported this version since 2.4. Older brokers reject it, and are then asked in version 0. */
 const API_VERSIONS_VERSION = 3
 
-export async function handshake(wire: Wire, address: Address): Promise<ApiVersionsResponse> {
+export async function handshake(
+  wire: Wire,
+  address: Address,
+  version = API_VERSIONS_VERSION
+): Promise<ApiVersionsResponse> {
   const { clientId } = wire
-  const message = { clientSoftwareName: 'gregor-cli', clientSoftwareVersion: '0.1.0' }
+  const message = version === 0 ? {} : { clientSoftwareName: 'gregor-cli', clientSoftwareVersion: '0.1.0' }
   const frame = await wire.exchange((correlationId) =>
-    encodeRequest(ApiVersionsApi, { correlationId, clientId, version: API_VERSIONS_VERSION, message })
+    encodeRequest(ApiVersionsApi, { correlationId, clientId, version, message })
   )
   // In every version, the error code follows the correlation id.
   const unsupported = frame.length >= 6 && frame.readInt16BE(4) === ErrorCode.UNSUPPORTED_VERSION
-  const response = decoded(address, () => decodeResponse(ApiVersionsApi, frame, unsupported ? 0 : API_VERSIONS_VERSION))
-  if (!unsupported) checked(response.errorCode, addressText(address))
+  if (unsupported && version > 0) return handshake(wire, address, 0)
+  const response = decoded(address, () => decodeResponse(ApiVersionsApi, frame, version))
+  checked(response.errorCode, addressText(address))
   return response
 }
 
@@ -99,6 +104,6 @@ export class BrokerConnection implements Connection {
     const needed = `${api.name} ${least} to ${Math.min(api.versions.max, range.max ?? Infinity)}`
     const has = served === undefined ? 'does not support it' : `supports versions ${served.min} to ${served.max}`
     const message = `this request requires ${needed}, but ${addressText(this.address)} ${has}; use a newer broker`
-    throw new KafkaError(message, { retriable: false })
+    throw new BrokerTooOldError(message)
   }
 }

@@ -26,9 +26,7 @@ export interface ClusterOptions {
 
 /** Manages the connections to a cluster's brokers. Each connection is opened on first use. */
 export class Cluster {
-  readonly #bootstrap: readonly Address[]
-  readonly #dial: Dial
-  readonly #advice: ClusterOptions['advice']
+  readonly options: ClusterOptions
   readonly #connections = new Map<string, Promise<Connection>>()
   readonly #separate = new Set<Connection>()
   /** The cached leaders, keyed by topic and then by `partitionText`. */
@@ -38,16 +36,14 @@ export class Cluster {
   #any: Connection | undefined
 
   constructor(options: ClusterOptions) {
-    this.#bootstrap = options.bootstrap
-    this.#dial = options.dial
-    this.#advice = options.advice
+    this.options = options
   }
 
   /** Connects to the first reachable broker. Tries the bootstrap addresses first, then the brokers in the metadata. */
   async any(): Promise<Connection> {
     if (this.#any?.open === true) return this.#any
     const failures: KafkaError[] = []
-    for (const address of [...this.#bootstrap, ...(this.#brokers?.values() ?? [])]) {
+    for (const address of [...this.options.bootstrap, ...(this.#brokers?.values() ?? [])]) {
       try {
         this.#any = await this.at(address)
         return this.#any
@@ -57,8 +53,8 @@ export class Cluster {
       }
     }
     const reasons = new Set(failures.map(({ message }) => message))
-    if (this.#advice !== undefined) reasons.add(this.#advice(failures))
-    throw new ClusterUnreachableError([...reasons].join('; '))
+    if (this.options.advice !== undefined) reasons.add(this.options.advice(failures))
+    throw new ClusterUnreachableError([...reasons].join('; '), failures)
   }
 
   /** Sends a request to any broker. */
@@ -74,7 +70,7 @@ export class Cluster {
       // Another caller may have connected in the meantime.
       if (this.#connections.get(name) === before) break
     }
-    const connecting = this.#dial(address)
+    const connecting = this.options.dial(address)
     this.#connections.set(name, connecting)
     // Avoids an unhandled rejection if no caller is awaiting the connection.
     connecting.catch(() => {})
@@ -87,7 +83,7 @@ export class Cluster {
 
   /** Opens a dedicated connection. Use it for long polls, or when the broker ties state to the connection. */
   async separate(id: number): Promise<Connection> {
-    const connection = await this.#dial(await this.#endpoint(id))
+    const connection = await this.options.dial(await this.#endpoint(id))
     for (const earlier of this.#separate) if (!earlier.open) this.#separate.delete(earlier)
     if (this.#isClosed) connection.close()
     else this.#separate.add(connection)
@@ -165,8 +161,13 @@ export class Cluster {
   }
 
   async #findCoordinator(kind: keyof typeof keyTypes, key: string): Promise<Omit<BrokerEndpoint, 'rack'>> {
-    const message = { keyType: keyTypes[kind], coordinatorKeys: [key] }
-    const [found] = (await this.request(FindCoordinatorApi, message, { min: 4 })).coordinators
+    const broker = await this.any()
+    const keyType = keyTypes[kind]
+    // Version 4 (Kafka 3.0, KIP-699) replaced the single key with a list.
+    const [found] =
+      (broker.served.get(FindCoordinatorApi.key)?.max ?? Infinity) < 4
+        ? [await broker.request(FindCoordinatorApi, { keyType, key }, { min: 1 })]
+        : (await broker.request(FindCoordinatorApi, { keyType, coordinatorKeys: [key] }, { min: 4 })).coordinators
     if (found === undefined) throw new KafkaError(`${kind} ${key}: the broker returned no coordinator`)
     checked(found.errorCode, `the coordinator of ${kind} ${key}`, found.errorMessage)
     return { id: found.nodeId, host: found.host, port: found.port }

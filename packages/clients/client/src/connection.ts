@@ -33,5 +33,8 @@ export interface Connection {
   close(): void
 }
 
-/** Connects and negotiates API versions. Rejects with a KafkaError that includes the address. */
-export type Dial = (address: Address) => Promise<Connection>
+/**
+ * Connects and negotiates API versions. Rejects with a KafkaError that includes the address. Aborting `signal` releases
+ * the socket of an attempt that the caller no longer waits for.
+ */
+export type Dial = (address: Address, signal?: AbortSignal) => Promise<Connection>

@@ -27,4 +27,22 @@ export class InvalidInputError extends KafkaError {
 }
 
 /** Thrown if no bootstrap address and no known broker accepted a connection. */
-export class ClusterUnreachableError extends KafkaError {}
+export class ClusterUnreachableError extends KafkaError {
+  /** The error for each address that was tried. */
+  readonly failures: readonly KafkaError[]
+
+  constructor(message: string, failures: readonly KafkaError[] = []) {
+    super(message)
+    this.failures = failures
+  }
+}
+
+/** Thrown if a broker or an identity provider did not accept the client's credentials or SASL settings. */
+export class LoginError extends KafkaError {}
+
+/** Thrown if a broker supports none of the versions that a request needs. */
+export class BrokerTooOldError extends KafkaError {
+  constructor(message: string) {
+    super(message, { retriable: false })
+  }
+}

@@ -1,7 +1,9 @@
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import {
+  type AbortedTransaction,
   batchesOf,
   type BatchHeader,
+  createAbortedFilter,
   ErrorCode,
   hasValidCrc,
   isControl,
@@ -11,7 +13,6 @@ import {
   recordsOf
 } from '@gregor/protocol'
 import { FetchApi } from '@gregor/protocol/messages/fetch'
-import { createAbortedFilter, type AbortedTransaction } from './aborted.ts'
 import { checked } from './checked.ts'
 import type { Cluster } from './cluster.ts'
 import type { Connection } from './connection.ts'
@@ -20,7 +21,7 @@ import { logPlace, offsetsAt } from './offsets.ts'
 import { byTopic, type FetchPosition, partitionText, type TopicPartition } from './partitions.ts'
 
 /** The last version that identifies topics by name. */
-const FETCH_BY_NAME_MAX = 12
+export const FETCH_BY_NAME_MAX = 12
 /** An upper bound for the decompressed size of a valid batch. */
 export const DECOMPRESSED_BYTES_MAX = 512 << 20
 

@@ -57,7 +57,7 @@ export async function failedLeaderLogs(cluster: Cluster, partitions: readonly To
   return failed
 }
 
-async function listOffsetsAt(
+export async function listOffsetsAt(
   leader: Connection,
   partitions: readonly TopicPartition[],
   { timestamp, readCommitted = false }: { readonly timestamp: number; readonly readCommitted?: boolean }

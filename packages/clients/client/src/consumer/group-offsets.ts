@@ -11,6 +11,7 @@ const BY_NAME_MAX = 9
 export interface CommittedOffset extends TopicPartition {
   readonly offset: number
   readonly metadata?: string
+  readonly leaderEpoch?: number
 }
 
 export interface GroupIdentity {
@@ -74,9 +75,10 @@ export const offsetTopics = (offsets: readonly CommittedOffset[]) =>
   byTopic(offsets).map(({ name, items }) => ({
     name,
     topicId: ZERO_TOPIC_ID,
-    partitions: items.map(({ partition, offset, metadata = '' }) => ({
+    partitions: items.map(({ partition, offset, leaderEpoch = -1, metadata = '' }) => ({
       partitionIndex: partition,
       committedOffset: offset,
+      committedLeaderEpoch: leaderEpoch,
       committedMetadata: metadata
     }))
   }))

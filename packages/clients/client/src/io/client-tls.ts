@@ -1,28 +1,25 @@
 import { type Socket, isIP } from 'node:net'
-import { connect, type TLSSocket } from 'node:tls'
+import { connect, type ConnectionOptions, type TLSSocket } from 'node:tls'
 import { addressText } from '@gregor/base'
 import type { TlsParameters } from '@gregor/tls'
 import type { Address } from '../address.ts'
 import { KafkaError } from '../errors.ts'
 
 export class ClientTls {
-  readonly #parameters: TlsParameters
-  readonly #checksHost: boolean
+  readonly options: ConnectionOptions
 
-  constructor(parameters: TlsParameters, options: { readonly checksHost: boolean }) {
-    this.#parameters = parameters
-    this.#checksHost = options.checksHost
+  constructor(parameters: TlsParameters, { checksHost }: { readonly checksHost: boolean }) {
+    this.options = { ...parameters, ...(!checksHost && { checkServerIdentity: () => undefined }) }
   }
 
   /** Performs the TLS handshake on a socket. Rejects with a KafkaError that suggests a fix. */
   secure(tcp: Socket, address: Address, timeoutMs: number): Promise<TLSSocket> {
     return new Promise((resolve, reject) => {
       const socket = connect({
-        ...this.#parameters,
+        ...this.options,
         socket: tcp,
         host: address.host,
-        ...(isIP(address.host) === 0 && { servername: address.host }),
-        ...(!this.#checksHost && { checkServerIdentity: () => undefined })
+        ...(isIP(address.host) === 0 && { servername: address.host })
       })
       const fail = (error: NodeJS.ErrnoException): void => {
         socket.destroy()

@@ -6,6 +6,7 @@ import type { Address } from '../address.ts'
 import { BrokerConnection, type Encode, handshake, type Wire } from '../broker-connection.ts'
 import type { Dial } from '../connection.ts'
 import { logIn, type SaslLogin } from '../sasl/log-in.ts'
+import { loggedIn } from '../sasl/logged-in.ts'
 import { KafkaError } from '../errors.ts'
 import type { ClientTls } from './client-tls.ts'
 
@@ -18,6 +19,8 @@ interface Waiting {
 export interface DialOptions {
   /** The timeout for connecting, and for each response. */
   readonly timeoutMs: number
+  /** Defaults to `gregor-cli`. */
+  readonly clientId?: string
   /** Undefined for plaintext. */
   readonly tls?: ClientTls | undefined
   /** Undefined to skip SASL authentication. */
@@ -29,17 +32,19 @@ export interface DialOptions {
   readonly advice?: { readonly timeout: string; readonly tls: string }
 }
 
+const clock = { monotonicMs: () => performance.now() }
+
 export function dialWith(options: DialOptions): Dial {
   const { timeoutMs, tls, sasl } = options
-  return async (address) => {
-    const tcp = await openSocket(address, timeoutMs)
+  return async (address, signal) => {
+    const tcp = await openSocket(address, timeoutMs, signal)
     const socket = tls === undefined ? tcp : await tls.secure(tcp, address, timeoutMs)
     const wire = new SocketWire(socket, address, options)
     try {
       const versions = await handshake(wire, address)
       const connection = new BrokerConnection(wire, address, versions)
-      if (sasl !== undefined) await logIn(connection, sasl, randomBytes(18).toString('base64url'))
-      return connection
+      if (sasl === undefined) return connection
+      return await loggedIn(connection, clock, () => logIn(connection, sasl, randomBytes(18).toString('base64url')))
     } catch (error) {
       wire.close()
       throw error
@@ -47,7 +52,7 @@ export function dialWith(options: DialOptions): Dial {
   }
 }
 
-export async function openSocket(address: Address, timeoutMs: number): Promise<Socket> {
+export async function openSocket(address: Address, timeoutMs: number, signal?: AbortSignal): Promise<Socket> {
   return new Promise((resolve, reject) => {
     const socket = connect({ host: address.host, port: address.port, noDelay: true })
     const fail = (cause?: NodeJS.ErrnoException): void => {
@@ -56,6 +61,7 @@ export async function openSocket(address: Address, timeoutMs: number): Promise<S
       reject(new KafkaError(connectFailure(address, timeoutMs, cause?.code), { cause }))
     }
     const timer = setTimeout(fail, timeoutMs)
+    signal?.addEventListener('abort', () => fail(), { once: true })
     socket.once('error', fail)
     socket.once('connect', () => {
       clearTimeout(timer)
@@ -81,7 +87,7 @@ function connectFailure(address: Address, timeoutMs: number, code: string | unde
 }
 
 class SocketWire implements Wire {
-  readonly clientId = 'gregor-cli'
+  readonly clientId: string
   readonly #socket: Socket
   readonly #place: string
   readonly #options: DialOptions
@@ -91,6 +97,7 @@ class SocketWire implements Wire {
   #hasResponded = false
 
   constructor(socket: Socket, address: Address, options: DialOptions) {
+    this.clientId = options.clientId ?? 'gregor-cli'
     this.#socket = socket
     this.#place = addressText(address)
     this.#options = options

@@ -4,18 +4,21 @@ import { KafkaError } from '../errors.ts'
 const LINE_FEED = 0x0a
 const CARRIAGE_RETURN = 0x0d
 
+/** Like `splitLines`, for text that may start with a byte-order mark. */
+export const linesOf = (
+  stream: AsyncIterable<Buffer | string>,
+  bytesMax = Infinity
+): AsyncGenerator<readonly Buffer[]> => splitLines(inUtf8(stream), bytesMax)
+
 /**
  * Yields one array of lines per chunk, with the line breaks removed. The last line does not need a line break. Throws a
  * LongLineError as soon as a line exceeds `bytesMax`.
  */
-export async function* linesOf(
-  stream: AsyncIterable<Buffer | string>,
-  bytesMax = Infinity
-): AsyncGenerator<readonly Buffer[]> {
+export async function* splitLines(stream: AsyncIterable<Buffer>, bytesMax: number): AsyncGenerator<readonly Buffer[]> {
   let partial: Buffer[] = []
   let partialBytes = 0
   let number = 0
-  for await (const chunk of withoutByteOrderMark(stream)) {
+  for await (const chunk of stream) {
     const lines: Buffer[] = []
     let at = 0
     for (let end; (end = chunk.indexOf(LINE_FEED, at)) >= 0; at = end + 1) {
@@ -51,8 +54,11 @@ const marks = [
 ] as const
 const MARK_BYTES_MAX = 4
 
-/** Strips the byte-order mark, and converts UTF-16 (as written by PowerShell's `>`) to UTF-8. */
-async function* withoutByteOrderMark(stream: AsyncIterable<Buffer | string>): AsyncGenerator<Buffer> {
+/**
+ * Strips the byte-order mark, and converts UTF-16 (as written by PowerShell's `>`) to UTF-8. Input without a mark is
+ * converted from `encoding`. If no encoding is given, such input is not changed.
+ */
+export async function* inUtf8(stream: AsyncIterable<Buffer | string>, encoding?: string): AsyncGenerator<Buffer> {
   let head: Buffer | undefined = Buffer.alloc(0)
   let decoder: TextDecoder | undefined
   for await (const piece of stream) {
@@ -61,12 +67,12 @@ async function* withoutByteOrderMark(stream: AsyncIterable<Buffer | string>): As
       chunk = Buffer.concat([head, chunk])
       head = isMarkPrefix(chunk) ? chunk : undefined
       if (head !== undefined) continue
-      ;({ decoder, chunk } = begin(chunk))
+      ;({ decoder, chunk } = begin(chunk, encoding))
     }
     yield decoder === undefined ? chunk : decoded(decoder, chunk)
   }
   if (head !== undefined) {
-    const { decoder: own, chunk } = begin(head)
+    const { decoder: own, chunk } = begin(head, encoding)
     yield own === undefined ? chunk : decoded(own, chunk)
     decoder = own
   }
@@ -76,9 +82,13 @@ async function* withoutByteOrderMark(stream: AsyncIterable<Buffer | string>): As
 const isMarkPrefix = (head: Buffer): boolean =>
   head.length < MARK_BYTES_MAX && marks.some(({ bytes }) => bytes.subarray(0, head.length).equals(head))
 
-function begin(head: Buffer): { readonly decoder: TextDecoder | undefined; readonly chunk: Buffer } {
+function begin(
+  head: Buffer,
+  encoding: string | undefined
+): { readonly decoder: TextDecoder | undefined; readonly chunk: Buffer } {
   const mark = marks.find(({ bytes }) => head.subarray(0, bytes.length).equals(bytes))
-  if (mark === undefined) return { decoder: undefined, chunk: head }
+  if (mark === undefined)
+    return { decoder: encoding === undefined ? undefined : new TextDecoder(encoding, { fatal: true }), chunk: head }
   if (mark.encoding === 'utf-32')
     throw new KafkaError('the input is UTF-32, which is not supported: convert it with `iconv -f UTF-32 -t UTF-8`')
   const chunk = head.subarray(mark.bytes.length)
@@ -91,7 +101,9 @@ function decoded(decoder: TextDecoder, chunk?: Buffer): Buffer {
     return Buffer.from(chunk === undefined ? decoder.decode() : decoder.decode(chunk, { stream: true }))
   } catch (cause) {
     throw new KafkaError(
-      `the input has a ${decoder.encoding.toUpperCase()} byte-order mark, but is not valid in that encoding`,
+      decoder.encoding.startsWith('utf-16')
+        ? `the input has a ${decoder.encoding.toUpperCase()} byte-order mark, but is not valid in that encoding`
+        : `the input is not valid ${decoder.encoding}`,
       { cause }
     )
   }

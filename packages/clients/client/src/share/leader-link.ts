@@ -2,7 +2,7 @@ import { Semaphore, groupBy } from '@gregor/base'
 import { ErrorCode, prepareZstd } from '@gregor/protocol'
 import type { ShareFetchResponse } from '@gregor/protocol/messages/share-fetch'
 import { KafkaError } from '../errors.ts'
-import { responseText } from '../checked.ts'
+import { responseText, unlessFailed } from '../checked.ts'
 import { partitionText } from '../partitions.ts'
 import { readAcquired, UnpackBudget, type UnpackLimits } from './acquired.ts'
 import type { ConsumerSession, Delivery, Outcome, SharePartition, Verdict } from './deliveries.ts'
@@ -13,6 +13,8 @@ export interface Fetched {
   readonly deliveries: readonly Delivery[]
   /** One error for each partition that could not be read. */
   readonly faults: readonly KafkaError[]
+  /** Why a partition that reported no error cannot deliver its records. */
+  readonly holdUp: string | undefined
   /** True if some acquired offsets had no record. In that case, more records may be available. */
   readonly hasGaps: boolean
 }
@@ -20,6 +22,7 @@ export interface Fetched {
 interface Waiting {
   readonly lock: number
   readonly type: Verdict
+  readonly errorText: string | undefined
   readonly resolve: (outcome: Outcome) => void
 }
 
@@ -57,6 +60,7 @@ interface LinkOptions {
   readonly member: MemberName
   readonly locks: Locks
   readonly unpack: UnpackLimits | undefined
+  readonly keepsEveryLock: (() => boolean) | undefined
 }
 
 export class LeaderLink {
@@ -65,6 +69,7 @@ export class LeaderLink {
   readonly #member: MemberName
   readonly #locks: Locks
   readonly #unpack: UnpackLimits | undefined
+  readonly #keepsEveryLock: LinkOptions['keepsEveryLock']
   readonly #requests = new Semaphore(1)
   #share: ShareSession | undefined
   #waiting: Waiting[] = []
@@ -75,6 +80,7 @@ export class LeaderLink {
     this.#member = options.member
     this.#locks = options.locks
     this.#unpack = options.unpack
+    this.#keepsEveryLock = options.keepsEveryLock
   }
 
   fetch(partitions: readonly SharePartition[], limits: FetchLimits): Promise<Fetched> {
@@ -88,9 +94,9 @@ export class LeaderLink {
   }
 
   /** Acknowledgements that arrive while a request is in flight are batched into the next request. */
-  acknowledge(lock: number, type: Verdict): Promise<Outcome> {
+  acknowledge(lock: number, type: Verdict, errorText?: string): Promise<Outcome> {
     return new Promise((resolve, reject) => {
-      this.#waiting.push({ lock, type, resolve })
+      this.#waiting.push({ lock, type, errorText, resolve })
       this.#requests.run(() => this.#sendWaiting()).catch(reject)
     })
   }
@@ -103,6 +109,14 @@ export class LeaderLink {
       // Only a ShareFetch request can open a session.
       if (!isOpen) await share.fetch([], { recordsMax: 0, bytesMax: 0, waitMs: 0 })
       this.#locks.attach(lock, this.#leader)
+    })
+  }
+
+  /** Sends an empty request, because brokers close idle connections. Detaches the locks if the session has ended. */
+  keepAlive(): Promise<void> {
+    return this.#requests.run(async () => {
+      await unlessFailed(Promise.resolve(this.#openSession()?.acknowledge([])))
+      this.#openSession()
     })
   }
 
@@ -133,6 +147,8 @@ export class LeaderLink {
     const deliveries: Delivery[] = []
     const faults: KafkaError[] = []
     const skipped: Acknowledgement[] = []
+    let holdUp: string | undefined
+    const keepsEveryLock = this.#keepsEveryLock?.() === true
     const budget = new UnpackBudget(this.#unpack)
     for (const { topicId, partitions } of responses) {
       const topic = pending.find((known) => known.topicId === topicId)?.topic ?? topicId
@@ -141,10 +157,11 @@ export class LeaderLink {
         const at = { topicId, topic, partition }
         if (code !== ErrorCode.NONE)
           faults.push(new KafkaError(`${partitionText(at)}: ${responseText(code, errorMessage)}`, { code }))
+        else if (errorMessage) holdUp ??= `${partitionText(at)}: ${errorMessage}`
         const { records, gaps, unreadable } = readAcquired(bytes, acquiredRecords, budget)
         for (const record of records) {
-          const isKeyed = record.key !== null
-          const lock = this.#locks.add({ ...at, offset: record.offset }, this.#leader, { lockMs, isKeyed })
+          const maySurvive = keepsEveryLock || record.key !== null
+          const lock = this.#locks.add({ ...at, offset: record.offset }, this.#leader, { lockMs, maySurvive })
           deliveries.push({ ...record, topic, partition, lock, lockMs })
         }
         for (const offset of gaps) skipped.push({ ...at, offset, type: 'gap' })
@@ -155,7 +172,7 @@ export class LeaderLink {
           this.#session.remark(`${partitionText(at)}: the batch at offset ${unreadable[0]} cannot be decoded`)
       }
     }
-    return { deliveries, faults, skipped, hasGaps: skipped.some(({ type }) => type === 'gap') }
+    return { deliveries, faults, holdUp, skipped, hasGaps: skipped.some(({ type }) => type === 'gap') }
   }
 
   /** Sends at most one acknowledgement per lock. Any other acknowledgement for that lock goes in a later request. */
@@ -175,7 +192,8 @@ export class LeaderLink {
     }
     if (share === undefined || sent.length === 0) return
     const outcomeAt = await query(share, sent)
-    if (!share.open) for (const { lock } of sent) if (this.#locks.get(lock)?.isKeyed === true) this.#locks.detach(lock)
+    if (!share.open)
+      for (const { lock } of sent) if (this.#locks.get(lock)?.maySurvive === true) this.#locks.detach(lock)
     for (const own of groupBy(sent, ({ topicId, partition }) => `${topicId}:${partition}`).values()) {
       const outcome = outcomeAt(own[0]!)
       // If even one lock has been lost, all acknowledgements for the partition fail. Bisect the list to find the lost

@@ -9,8 +9,8 @@ interface Lock {
   readonly place: RecordPlace
   /** Undefined if the leader has changed or is unreachable. */
   leader: number | undefined
-  /** True if the record has a key. In a group with key ordering, the lock on such a record survives a leader change. */
-  readonly isKeyed: boolean
+  /** True if the lock may survive a leader change. */
+  readonly maySurvive: boolean
   readonly lockMs: number
   /**
    * The time at which the lock expires. It is measured from the arrival of the leader's response, so the lock is
@@ -40,17 +40,21 @@ export class Locks {
   }
 
   /** Returns the number that identifies the new lock. This lock replaces any earlier lock on the record. */
-  add(place: RecordPlace, leader: number, { lockMs, isKeyed }: Pick<Lock, 'lockMs' | 'isKeyed'>): number {
+  add(place: RecordPlace, leader: number, { lockMs, maySurvive }: Pick<Lock, 'lockMs' | 'maySurvive'>): number {
     const earlier = this.#byPlace.get(keyOf(place))
     if (earlier !== undefined) this.remove(earlier)
     const lock = ++this.#last
-    this.#locks.set(lock, { place, leader, isKeyed, lockMs, endMs: this.#clock.monotonicMs() + lockMs })
+    this.#locks.set(lock, { place, leader, maySurvive, lockMs, endMs: this.#clock.monotonicMs() + lockMs })
     this.#byPlace.set(keyOf(place), lock)
     return lock
   }
 
   get(lock: number): Readonly<Lock> | undefined {
     return this.#locks.get(lock)
+  }
+
+  get all(): ReadonlyMap<number, Readonly<Lock>> {
+    return this.#locks
   }
 
   anyAt(leader: number): boolean {
@@ -74,10 +78,10 @@ export class Locks {
     for (const [number, lock] of this.#locks) if (lock.leader === leader) this.detach(number)
   }
 
-  /** Detaches the lock from its leader. A keyed lock is kept, because another leader may honor it. */
+  /** Detaches the lock from its leader. The lock is kept if another leader may honor it. */
   detach(lock: number): void {
     const known = this.#locks.get(lock)
-    if (known?.isKeyed === true) known.leader = undefined
+    if (known?.maySurvive === true) known.leader = undefined
     else this.remove(lock)
   }
 

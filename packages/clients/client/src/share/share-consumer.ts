@@ -2,6 +2,7 @@ import { invariant } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import { KafkaError } from '../errors.ts'
 import { Alarm } from '../alarm.ts'
+import { unlessFailed } from '../checked.ts'
 import { leadersOf } from '../leaders.ts'
 import { partitionText } from '../partitions.ts'
 import { neverAborted } from '../retry.ts'
@@ -18,7 +19,7 @@ const ROUND_MS = 250
 const ROUTES_MS = 10_000
 const NEW_LEADER_BACKOFF_MS = 100
 const DEFAULT_BYTES_MAX = 8 << 20
-/** Outages shorter than this are not reported. */
+/** Outages shorter than this are not reported. A new reason for an outage is reported after the same delay. */
 const QUIET_MS = 5000
 
 const finalCodes: ReadonlySet<number | undefined> = new Set([
@@ -34,8 +35,10 @@ export interface ConsumerOptions extends ShareSubscription {
    * Partition leaders accept such fetches.
    */
   readonly everyPartition?: boolean
-  /** How long to wait for a new partition leader when acknowledging a record that has a key. 0 disables the wait. */
+  /** How long an acknowledgement waits for a new partition leader that may honor the lock. 0 disables the wait. */
   readonly newLeaderWaitMs?: () => number
+  /** Whether a new leader may honor the lock on any record. By default, only records with a key are considered. */
+  readonly keepsEveryLock?: () => boolean
   /** The consumer releases any records that exceed these limits. */
   readonly unpack?: UnpackLimits
 }
@@ -48,6 +51,12 @@ export interface TakeOptions {
   readonly bytesMax?: number
   /** Cancels the wait for records. Records that were already acquired are still returned. */
   readonly signal?: AbortSignal
+}
+
+interface Sent {
+  readonly lock: number
+  readonly verdict: Verdict
+  readonly errorText: string | undefined
 }
 
 /**
@@ -66,9 +75,10 @@ export class ShareConsumer {
   /** Incremented each round, so that a different leader is polled first each time. */
   #round = 0
   #faults: KafkaError[] = []
+  #holdUp: string | undefined
   /** True if the last poll reached a range of offsets whose records were removed by compaction. */
   #isInGaps = false
-  #outage: { readonly sinceMs: number; isReported: boolean } | undefined
+  #outage: { sinceMs: number; reported?: string } | undefined
   #taking: Promise<unknown> | undefined
   #isClosed = false
 
@@ -90,11 +100,18 @@ export class ShareConsumer {
 
   /** Whether the last poll fetched from every assigned partition and saw all available records. */
   get seesAll(): boolean {
-    return this.isAssigned && this.#routes?.areComplete === true && this.#faults.length === 0 && !this.#isInGaps
+    return this.isAssigned && (this.obstacle ?? this.holdUp) === undefined && !this.#isInGaps
   }
 
+  /** Why the last poll did not reach every partition. */
   get obstacle(): string | undefined {
-    return this.#faults[0]?.message ?? (this.#routes?.areComplete === true ? undefined : 'a partition has no leader')
+    const unrouted = this.#routes === undefined ? 'the leaders are not known yet' : this.#routes.problem
+    return this.#member.problem ?? this.#faults[0]?.message ?? unrouted
+  }
+
+  /** Why a leader withheld its records in the last poll, for example because a limit is reached. */
+  get holdUp(): string | undefined {
+    return this.#holdUp
   }
 
   get locksHeld(): number {
@@ -128,14 +145,34 @@ export class ShareConsumer {
     }
   }
 
-  /** Concurrent calls are batched into one request. */
-  async acknowledge(lock: number, verdict: Verdict): Promise<Outcome> {
+  /** Concurrent calls are batched into one request. `errorText` says why the record failed, for its dead letter. */
+  async acknowledge(lock: number, verdict: Verdict, errorText?: string): Promise<Outcome> {
     const link = this.#links.get(this.#locks.get(lock)?.leader ?? -1)
-    const first = (await link?.acknowledge(lock, verdict)) ?? lockIsGone
-    const outcome = first.status === 'done' ? first : await this.#followLeader(lock, verdict, first)
+    const first = (await link?.acknowledge(lock, verdict, errorText)) ?? lockIsGone
+    const outcome = first.status === 'done' ? first : await this.#followLeader({ lock, verdict, errorText }, first)
     // The acknowledgement may have unblocked this record or the next record with the same key.
     if (verdict !== 'renew') this.#alarm.ring()
     return outcome
+  }
+
+  /**
+   * Keeps long locks valid without extending them, except that a lock is renewed at a new leader. Callers that do not
+   * renew their locks regularly must call this every few seconds.
+   */
+  async maintainLocks(): Promise<void> {
+    await Promise.all(Array.from(this.#links.values(), (link) => link.keepAlive()))
+    const places = Array.from(this.#locks.all.values(), ({ place }) => place)
+    const leaders = await unlessFailed(leadersOf(this.#session.cluster, places))
+    const moved = [...this.#locks.all].filter(([, { place, leader }]) => {
+      const current = leaders?.get(partitionText(place))
+      return current !== undefined && current !== leader
+    })
+    await Promise.all(
+      moved.map(async ([lock]) => {
+        this.#locks.detach(lock)
+        if ((await this.acknowledge(lock, 'renew')).status === 'lost') this.#locks.remove(lock)
+      })
+    )
   }
 
   /** Leaves the group after releasing any records that are still acquired. */
@@ -147,8 +184,9 @@ export class ShareConsumer {
     await this.#member.leave()
   }
 
-  /** Resends the acknowledgement to a new leader. With key ordering, that leader honors the worker's lock. */
-  async #followLeader(lock: number, verdict: Verdict, first: Outcome): Promise<Outcome> {
+  /** Resends the acknowledgement to a new leader. Depending on the group, that leader honors the worker's lock. */
+  async #followLeader(sent: Sent, first: Outcome): Promise<Outcome> {
+    const { lock, verdict } = sent
     const { clock, pause } = this.#session
     const timeoutMs = this.#options.newLeaderWaitMs?.() ?? 0
     if (timeoutMs === 0 && this.#isDetached(lock)) this.#locks.remove(lock)
@@ -163,7 +201,7 @@ export class ShareConsumer {
       }
       // The new leader restarts the lock timer when it takes over.
       this.#locks.renew(lock)
-      const next = await this.#acknowledgeAtCurrentLeader(lock, verdict)
+      const next = await this.#acknowledgeAtCurrentLeader(sent)
       // An earlier attempt that got no response may already have acknowledged the record.
       if (next.status !== 'lost' || first.status !== 'failed' || verdict === 'renew') outcome = next
       else outcome = first
@@ -176,7 +214,7 @@ export class ShareConsumer {
     return known !== undefined && known.leader === undefined
   }
 
-  async #acknowledgeAtCurrentLeader(lock: number, verdict: Verdict): Promise<Outcome> {
+  async #acknowledgeAtCurrentLeader({ lock, verdict, errorText }: Sent): Promise<Outcome> {
     const place = this.#locks.get(lock)?.place
     if (place === undefined) return lockIsGone
     try {
@@ -184,7 +222,7 @@ export class ShareConsumer {
       if (leader === undefined) throw new KafkaError(`${partitionText(place)} has no leader`)
       const link = this.#linkTo(leader)
       await link.adopt(lock)
-      return await link.acknowledge(lock, verdict)
+      return await link.acknowledge(lock, verdict, errorText)
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error
       return { status: 'failed', why: error.message, errorCode: error.code }
@@ -204,7 +242,7 @@ export class ShareConsumer {
       this.#alarm.reset()
       const roundEndMs = Math.min(endMs, clock.monotonicMs() + ROUND_MS)
       const deliveries = await this.#pollLeaders(options, roundEndMs)
-      this.#handleFaults({ mayThrow: deliveries.length === 0, hasPolledAll: options.topics === undefined })
+      this.#handleFaults({ isEmpty: deliveries.length === 0, hasPolledAll: options.topics === undefined })
       if (deliveries.length > 0) return deliveries
       if (this.#isInGaps && clock.monotonicMs() < endMs + ROUND_MS) continue
       await this.#alarm.sleep(roundEndMs - clock.monotonicMs())
@@ -234,6 +272,7 @@ export class ShareConsumer {
       )
       deliveries = deliveries.concat(fetched?.deliveries ?? [])
       this.#faults.push(...(fetched?.faults ?? []))
+      this.#holdUp ??= fetched?.holdUp
       this.#isInGaps ||= fetched?.hasGaps === true
     }
     return deliveries
@@ -241,8 +280,9 @@ export class ShareConsumer {
 
   async #currentRoutes(): Promise<Routes['byLeader']> {
     const { cluster, clock } = this.#session
-    const isStale = !this.#routes?.areComplete || this.#faults.length > 0 || clock.monotonicMs() >= this.#routesEndMs
+    const isStale = this.obstacle !== undefined || clock.monotonicMs() >= this.#routesEndMs
     this.#faults = []
+    this.#holdUp = undefined
     this.#isInGaps = false
     if (isStale) {
       this.#routesEndMs = clock.monotonicMs() + ROUTES_MS
@@ -263,7 +303,8 @@ export class ShareConsumer {
 
   #linkTo(leader: number): LeaderLink {
     const member = { groupId: this.#options.group, memberId: this.#member.id }
-    const options = { leader, member, locks: this.#locks, unpack: this.#options.unpack }
+    const { unpack, keepsEveryLock } = this.#options
+    const options = { leader, member, locks: this.#locks, unpack, keepsEveryLock }
     const link = this.#links.get(leader) ?? new LeaderLink(this.#session, options)
     this.#links.set(leader, link)
     return link
@@ -278,18 +319,18 @@ export class ShareConsumer {
     })
   }
 
-  #handleFaults({ mayThrow, hasPolledAll }: { readonly mayThrow: boolean; readonly hasPolledAll: boolean }): void {
+  #handleFaults({ isEmpty, hasPolledAll }: { readonly isEmpty: boolean; readonly hasPolledAll: boolean }): void {
     const final = this.#faults.find(({ code }) => finalCodes.has(code))
-    if (final !== undefined && mayThrow) throw final
-    const fault = final ?? this.#faults[0]
-    if (fault === undefined) {
+    if (final !== undefined && isEmpty) throw final
+    const why = final?.message ?? this.obstacle ?? (isEmpty ? this.#holdUp : undefined)
+    if (why === undefined) {
       if (hasPolledAll) this.#outage = undefined
       return
     }
     const nowMs = this.#session.clock.monotonicMs()
-    this.#outage ??= { sinceMs: nowMs, isReported: false }
-    if (this.#outage.isReported || nowMs - this.#outage.sinceMs < QUIET_MS) return
-    this.#outage.isReported = true
-    this.#session.remark(`cannot fetch records (${fault.message}); retrying`)
+    this.#outage ??= { sinceMs: nowMs }
+    if (this.#outage.reported === why || nowMs - this.#outage.sinceMs < QUIET_MS) return
+    this.#outage = { sinceMs: nowMs, reported: why }
+    this.#session.remark(`cannot fetch records (${why}); retrying`)
   }
 }

@@ -25,6 +25,8 @@ export interface ShareSubscription {
 /** A share group member (KIP-932). Once it has joined, it sends heartbeats and survives any coordinator outage. */
 export class ShareMember {
   readonly id: string
+  /** The coordinator's explanation of why some partitions cannot be assigned yet. */
+  problem: string | undefined
   readonly #session: ConsumerSession
   readonly #subscription: ShareSubscription
   #topics: readonly string[]
@@ -142,7 +144,8 @@ export class ShareMember {
     return response
   }
 
-  #accept({ memberEpoch, assignment, heartbeatIntervalMs }: ShareGroupHeartbeatResponse): number {
+  #accept({ memberEpoch, assignment, heartbeatIntervalMs, errorMessage }: ShareGroupHeartbeatResponse): number {
+    this.problem = errorMessage || undefined
     this.#coordinator.succeeded()
     this.#epoch = memberEpoch
     const topics = assignment?.topicPartitions.filter(({ partitions }) => partitions.length > 0) ?? this.#assignment

@@ -12,6 +12,7 @@ const acknowledgeTypes = { gap: 0, accept: 1, release: 2, reject: 3, renew: 4 } 
 
 export interface Acknowledgement extends RecordPlace {
   readonly type: keyof typeof acknowledgeTypes
+  readonly errorText?: string | undefined
 }
 
 export interface FetchLimits {
@@ -137,13 +138,16 @@ function without(all: readonly SharePartition[], others: readonly SharePartition
   return all.filter(({ topicId, partition }) => !keys.has(`${topicId}:${partition}`))
 }
 
-/** Merges the acknowledgements into ascending offset ranges, each with a single type. */
+/** Merges the acknowledgements into ascending offset ranges, each with a single type and error text. */
 function batchesFor(acknowledgements: readonly Acknowledgement[]) {
-  const batches: { firstOffset: number; lastOffset: number; acknowledgeTypes: number[] }[] = []
-  for (const { offset, type } of acknowledgements.toSorted((a, b) => a.offset - b.offset)) {
+  const batches: { firstOffset: number; lastOffset: number; acknowledgeTypes: number[]; errorText: string | null }[] =
+    []
+  for (const { offset, type, errorText = null } of acknowledgements.toSorted((a, b) => a.offset - b.offset)) {
     const last = batches.at(-1)
-    if (last?.lastOffset === offset - 1 && last.acknowledgeTypes[0] === acknowledgeTypes[type]) last.lastOffset = offset
-    else batches.push({ firstOffset: offset, lastOffset: offset, acknowledgeTypes: [acknowledgeTypes[type]] })
+    const isAlike = last?.acknowledgeTypes[0] === acknowledgeTypes[type] && last.errorText === errorText
+    if (isAlike && last.lastOffset === offset - 1) last.lastOffset = offset
+    else
+      batches.push({ firstOffset: offset, lastOffset: offset, acknowledgeTypes: [acknowledgeTypes[type]], errorText })
   }
   return batches
 }

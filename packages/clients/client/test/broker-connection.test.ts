@@ -1,0 +1,17 @@
+import { expect, test } from '@jest/globals'
+import { encodeResponse, ErrorCode } from '@gregor/protocol'
+import { ApiVersionsApi } from '@gregor/protocol/messages/api-versions'
+import { handshake, type Wire } from '../src/broker-connection.ts'
+
+test('asks a broker from before Kafka 2.4 again, because its rejection lists no versions', async () => {
+  const apiKeys = [{ apiKey: 1, minVersion: 0, maxVersion: 11 }]
+  const versions: number[] = []
+  const exchange: Wire['exchange'] = async (encode) => {
+    const version = Buffer.concat(encode(1)).readInt16BE(6)
+    versions.push(version)
+    const message = version > 2 ? { errorCode: ErrorCode.UNSUPPORTED_VERSION, apiKeys: [] } : { errorCode: 0, apiKeys }
+    return Buffer.concat(encodeResponse(ApiVersionsApi, { correlationId: 1, version: 0, message })).subarray(4)
+  }
+  const response = await handshake({ clientId: 'test', exchange } as Wire, { host: 'old', port: 9092 })
+  expect([versions, response.apiKeys]).toMatchObject([[3, 0], apiKeys])
+})

@@ -1,0 +1,80 @@
+import { type BrokerId, pause } from '@gregor/base'
+import { KafkaError } from '@gregor/client'
+import { type Link, linkOf, type LinkProblem, linksOf } from '@gregor/metadata'
+import type { LinkContext, StateCopier } from '../parts.ts'
+import { openSource, type Source, type SourceSettings, sourceProblem } from '../source.ts'
+import type { Refusal } from './types.ts'
+
+export type SourceCheck = { readonly clusterId: string } | { readonly problem: LinkProblem }
+
+export interface CommandContext extends LinkContext {
+  readonly state: Pick<StateCopier, 'report' | 'copyNow'>
+  /** Runs `checkSource` on a broker. Rejects with a KafkaError if the broker does not respond. */
+  readonly checkSourceOn: (broker: BrokerId, link: SourceSettings, timeoutMs: number) => Promise<SourceCheck>
+  /** Aborted when the broker shuts down. */
+  readonly stopping: AbortSignal
+}
+
+/** Ends a command with a `Refusal`. */
+export class RefusedError extends Error implements Refusal {
+  readonly refusal: Refusal['refusal']
+  readonly problems: readonly LinkProblem[]
+
+  constructor(refusal: Refusal['refusal'], ...problems: LinkProblem[]) {
+    super(problems.map(({ message }) => message).join('; '))
+    this.refusal = refusal
+    this.problems = problems
+  }
+}
+
+export const problem = (code: string, message: string, nextStep: string): LinkProblem => ({ code, message, nextStep })
+
+export function refuseIfAny(problems: readonly LinkProblem[]): void {
+  if (problems.length > 0) throw new RefusedError('conflict', ...problems)
+}
+
+const NAMES_MAX = 8
+
+/** Lists the first few names, followed by the number of omitted names. */
+export function some(names: readonly string[]): string {
+  const more = names.length - NAMES_MAX
+  return `${names.slice(0, NAMES_MAX).join(', ')}${more > 0 ? ` and ${more} more` : ''}`
+}
+
+/** Returns one problem that lists the names after its message, or no problem if there are no names. */
+export const problemOf = (names: readonly string[], code: string, message: string, nextStep: string): LinkProblem[] =>
+  names.length === 0 ? [] : [problem(code, `${message}: ${some(names)}`, nextStep)]
+
+export function requireLink({ image }: Pick<CommandContext, 'image'>, name: string): Link {
+  const link = linkOf(image, name)
+  if (link !== undefined) return link
+  const names = linksOf(image).map((other) => other.name)
+  const known = names.length === 0 ? 'This cluster has no links.' : `This cluster's links are: ${some(names)}.`
+  const nextStep = `${known} A link is stored in the cluster that receives the copy, so check --bootstrap.`
+  throw new RefusedError('not-found', problem('no-such-link', `there is no link ${name}`, nextStep))
+}
+
+/** Waits between two polls. Ends the command if the broker is shutting down. */
+export async function wait({ scheduler, stopping }: CommandContext, delayMs: number): Promise<void> {
+  await pause(scheduler, delayMs, stopping)
+  if (stopping.aborted) throw new KafkaError('the broker that manages links is shutting down')
+}
+
+/** Turns a failed request to the source into a refusal that names the cause. */
+export const atSource = <Value>(link: SourceSettings, request: Promise<Value>): Promise<Value> =>
+  request.catch((error: unknown) => {
+    throw error instanceof KafkaError ? new RefusedError('conflict', sourceProblem(error, link)) : error
+  })
+
+export async function withSource<Value>(
+  context: CommandContext,
+  link: SourceSettings,
+  use: (source: Source) => Promise<Value>
+): Promise<Value> {
+  const source = await atSource(link, openSource(context, link))
+  try {
+    return await use(source)
+  } finally {
+    source.close()
+  }
+}

@@ -1,0 +1,217 @@
+import { InvalidInputError, parseBootstrap } from '@gregor/client'
+import {
+  collisionKey,
+  isReadOnly,
+  type Link,
+  linkOf,
+  type LinkProblem,
+  linksOf,
+  MIRROR_CONFIG,
+  type MirrorDescription,
+  mirrorsOf,
+  topicNameProblem
+} from '@gregor/metadata'
+import { ErrorCode } from '@gregor/protocol'
+import { nameMatcher, schemasTopic, topicMatcher } from '../state/select-topics.ts'
+import type { Source } from '../source.ts'
+import { SourceRegistry } from '../state/source-registry.ts'
+import { ProblemError } from '../state/task.ts'
+import { endWithoutSchemas } from '../state/unused-schemas-topic.ts'
+import { checkFromAllBrokers } from './check-source.ts'
+import {
+  atSource,
+  type CommandContext,
+  problem,
+  problemOf,
+  RefusedError,
+  refuseIfAny,
+  wait,
+  withSource
+} from './context.ts'
+import { describeTopicAcls } from './fence.ts'
+import { changeResult } from './manage.ts'
+import { namesOf, POLL_MS } from './mirrors.ts'
+import { listSourceTopics, missingPermissions, readJsonConfig, type SourceTopic } from './source-topics.ts'
+import type { LinkCommand, LinkResults, LinkSettings } from './types.ts'
+
+/** How long the command waits for the mirrors, so that the next command of a script finds them. */
+const MIRRORS_TIMEOUT_MS = 10_000
+
+export async function create(context: CommandContext, command: LinkCommand<'create'>): Promise<LinkResults['create']> {
+  const { name, bootstrap, client } = command
+  validate(name, command)
+  if (linkOf(context.image, name) !== undefined) {
+    const nextStep = `Choose another name, or first run \`gregor link delete ${name}\`.`
+    refuseIfAny([problem('link-exists', `link ${name} already exists`, nextStep)])
+  }
+  const { sourceClusterId, warnings } = await checkFromAllBrokers(context, { name, bootstrap, client })
+  const link: Link = {
+    name,
+    bootstrap,
+    client,
+    sourceClusterId,
+    state: 'running',
+    topics: command.topics ?? ['*'],
+    excludedTopics: command.excludedTopics ?? [],
+    groups: command.groups ?? ['*'],
+    copiesAcls: command.copiesAcls ?? true,
+    schemas: command.schemas ?? ((await hasOwnSchemas(context)) ? 'none' : 'topic'),
+    keepsRecords: command.keepsRecords ?? false,
+    forwardsWrites: command.forwardsWrites ?? false,
+    bytesPerSecond: command.bytesPerSecond
+  }
+  const found = await withSource(context, link, (source) => atSource(link, checkTopics(context, source, link)))
+  if (command.schemas === undefined && link.schemas === 'none' && found.hasSchemas) warnings.push(schemasNotCopied)
+  if (command.dryRun !== true) {
+    await context.change({ kind: 'create-link', link })
+    const deadlineMs = context.clock.monotonicMs() + MIRRORS_TIMEOUT_MS
+    while (mirrorsOf(context.image, name).length < found.topics.length && context.clock.monotonicMs() < deadlineMs)
+      await wait(context, POLL_MS)
+    const missing = found.topics.filter((topic) => context.image.topicByName(topic) === undefined)
+    const nextStep = `\`gregor link status ${name}\` shows the progress, and any problem.`
+    warnings.push(...problemOf(missing, 'mirrors-pending', 'these mirrors have not been created yet', nextStep))
+  }
+  return { ...changeResult(command, found.topics, [...warnings, ...found.warnings]), sourceClusterId }
+}
+
+/** Rejects settings that are wrong regardless of the clusters' state. */
+export function validate(name: string, { bootstrap, topics, excludedTopics = [], schemas }: LinkSettings): void {
+  const invalid = (message: string, nextStep: string): RefusedError =>
+    new RefusedError('invalid', problem('invalid-settings', message, nextStep))
+  if (!/^[a-zA-Z0-9][\w.-]{0,99}$/.test(name))
+    throw invalid(`"${name}" is not a valid link name`, 'Use up to 100 letters, digits, ".", "_" and "-".')
+  try {
+    if (bootstrap !== undefined) parseBootstrap(bootstrap.join(','), 'source')
+  } catch (error) {
+    throw error instanceof InvalidInputError ? invalid(error.message, "Correct the source's addresses.") : error
+  }
+  for (const pattern of [...(topics ?? []), ...excludedTopics])
+    if (topicNameProblem(pattern.replaceAll('*', 'x')) !== undefined)
+      throw invalid(`"${pattern}" cannot match a topic`, 'Use a topic name, in which * matches any text.')
+  if (
+    typeof schemas === 'object' &&
+    !(/^https?:\/\/[^@]+$/.test(schemas.registryUrl) && URL.canParse(schemas.registryUrl))
+  )
+    throw invalid("the registry's URL is not valid", 'Use an http or https URL. Passwords belong in the client file.')
+}
+
+/** A link replaces a `_schemas` topic that has never contained a schema. */
+async function hasOwnSchemas(context: CommandContext): Promise<boolean> {
+  const { image } = context
+  if (linksOf(image).some(({ state, schemas }) => state !== 'ended' && schemas !== 'none')) return true
+  return (
+    image.topicByName(schemasTopic) !== undefined && (await endWithoutSchemas(context, schemasTopic, 0)) === undefined
+  )
+}
+
+const schemasNotCopied = problem(
+  'schemas-not-copied',
+  "the source's schemas are not copied, because this cluster's registry is already in use",
+  "To import them, create the link with --schemas and the URL of the source's registry."
+)
+
+const schemasClash = problem(
+  'topic-exists',
+  `${schemasTopic} cannot be mirrored, because this cluster's registry is already in use`,
+  "Use --schemas with the URL of the source's registry, or --schemas none."
+)
+
+async function checkTopics(context: CommandContext, source: Source, link: Link) {
+  const all = await listSourceTopics(source)
+  const isCopied = topicMatcher(link)
+  const topics = all.filter(({ topic }) => isCopied(topic))
+  const names = namesOf(topics)
+  const unmatched = link.topics.filter((pattern) => !names.some(nameMatcher([pattern])))
+  const denied = missingPermissions(topics, link)
+  const cycles = denied.length > 0 ? [] : await cyclesAmong(context, source, names)
+  refuseIfAny([
+    ...denied,
+    ...(names.includes(schemasTopic) && (await hasOwnSchemas(context)) ? [schemasClash] : []),
+    ...(await aclProblems(source, link)),
+    ...(await registryProblems(context, link)),
+    ...(await unknownNames(source, unmatched)),
+    ...problemOf(
+      cycles,
+      'cycle',
+      "at the source, these topics are mirrors of this cluster's topics",
+      'Leave them out with --exclude. To change direction, promote them there, and run `gregor link reverse` here.'
+    ),
+    ...clashProblems(
+      context,
+      clashesAmong(context, topics).filter((name) => name !== schemasTopic && !cycles.includes(name))
+    )
+  ])
+  const nextStep = "Check the pattern, and that the link's user may describe the topics. New topics are copied."
+  const warnings = problemOf(unmatched, 'no-matching-topic', 'no topic at the source matches', nextStep)
+  return { topics: names, warnings, hasSchemas: all.some(({ topic }) => topic === schemasTopic) }
+}
+
+export function clashesAmong({ image }: CommandContext, topics: readonly SourceTopic[]): string[] {
+  const taken = new Set(Array.from(image.topics.values(), ({ name }) => collisionKey(name)))
+  return namesOf(topics).filter((name) => taken.has(collisionKey(name)))
+}
+
+function clashProblems({ image }: CommandContext, clashes: readonly string[]): LinkProblem[] {
+  const localNames = new Map(Array.from(image.topics.values(), ({ name }) => [collisionKey(name), name]))
+  const localName = (name: string): string => localNames.get(collisionKey(name))!
+  return [
+    ...problemOf(
+      clashes.filter((name) => localName(name) === name),
+      'topic-exists',
+      'this cluster already has topics with these names',
+      'Leave them out with --exclude, or delete them here. If the source took them over from this cluster, run `gregor link reverse`.'
+    ),
+    ...problemOf(
+      clashes.filter((name) => localName(name) !== name).map((name) => `${name} (${localName(name)} here)`),
+      'topic-exists',
+      'these topics collide with topics of this cluster, because the names differ only in "." and "_"',
+      'Leave them out with --exclude, or delete the topics here.'
+    )
+  ]
+}
+
+async function cyclesAmong({ image }: CommandContext, source: Source, names: readonly string[]): Promise<string[]> {
+  const mirrors = await readJsonConfig<MirrorDescription>(source, names, MIRROR_CONFIG)
+  return names.filter((name) => isReadOnly(mirrors.get(name)) && mirrors.get(name)?.sourceClusterId === image.clusterId)
+}
+
+export async function aclProblems(source: Source, { copiesAcls }: Link): Promise<LinkProblem[]> {
+  if (!copiesAcls || (await describeTopicAcls(source)).errorCode !== ErrorCode.CLUSTER_AUTHORIZATION_FAILED) return []
+  const nextStep =
+    "At the source, grant the link's user Describe on the cluster. A link with --no-acls does not need it."
+  return [problem('source-permission-missing', "the link's user may not read the source's ACLs", nextStep)]
+}
+
+async function registryProblems({ registries }: CommandContext, link: Link): Promise<LinkProblem[]> {
+  if (typeof link.schemas !== 'object' || registries === undefined) return []
+  try {
+    await new SourceRegistry(registries, link, link.schemas.registryUrl).versions()
+    return []
+  } catch (error) {
+    if (error instanceof ProblemError) return [error.problem]
+    throw error
+  }
+}
+
+/** A name without `*` must exist. The list of all topics omits those that the user may not describe, so ask by name. */
+async function unknownNames({ cluster }: Source, unmatched: readonly string[]): Promise<LinkProblem[]> {
+  const names = unmatched.filter((pattern) => !pattern.includes('*'))
+  const { topics } = await cluster.metadata(names)
+  const hidden = topics.flatMap(({ name, errorCode }) =>
+    errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED ? (name ?? []) : []
+  )
+  return [
+    ...problemOf(
+      hidden,
+      'source-permission-missing',
+      "the link's user may not describe these topics at the source",
+      "At the source, grant the link's user Read and DescribeConfigs on the topics."
+    ),
+    ...problemOf(
+      names.filter((name) => !hidden.includes(name)),
+      'no-matching-topic',
+      'these topics do not exist at the source, or are internal or excluded',
+      'Correct the names. To copy topics that do not exist yet, use a pattern with *.'
+    )
+  ]
+}

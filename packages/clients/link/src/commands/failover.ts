@@ -1,0 +1,148 @@
+import { partitionText, unlessFailed } from '@gregor/client'
+import { isReadOnly, type Link, type LinkProblem, mirrorOf } from '@gregor/metadata'
+import type { PartitionReport } from '../reports.ts'
+import { type CommandContext, problemOf, refuseIfAny, requireLink } from './context.ts'
+import { changeResult, missingUsers } from './manage.ts'
+import {
+  awaitReports,
+  endsOf,
+  failing,
+  inState,
+  isWholeLink,
+  move,
+  type NamedMirror,
+  namedMirrors,
+  namesOf,
+  partitionsOf,
+  pointsOf,
+  type Reports,
+  seconds,
+  selectReadOnly,
+  withoutLeader,
+  worst
+} from './mirrors.ts'
+import { openTransactions, transactionalProducers } from './torn-transactions.ts'
+import type { LinkCommand, LinkResults } from './types.ts'
+
+/** Long enough for the election of a new leader. */
+const LEADERS_TIMEOUT_MS = 5000
+
+export async function failover(
+  context: CommandContext,
+  command: LinkCommand<'failover'>
+): Promise<LinkResults['failover']> {
+  const link = requireLink(context, command.name)
+  const { name } = link
+  const mirrors = selectReadOnly(context, name, command)
+  const askedMs = context.clock.wallMs()
+  let reports = await awaitReports(context, { link: name, mirrors, timeoutMs: LEADERS_TIMEOUT_MS }, () => true)
+  requireLeaders(context, name, failing(partitionsOf(context, mirrors), reports))
+  const lostMs = new Map(mirrors.map((mirror) => [mirror.topicId, recoveryPointOf(context, mirror, reports)]))
+  const unknown = mirrors.filter(({ topicId }) => lostMs.get(topicId) === undefined)
+  const warnings = problemOf(
+    namesOf(unknown),
+    'recovery-point-unknown',
+    'any number of records may be missing from these topics, because the link has no recovery point for them yet',
+    'If the source comes back, `gregor link reverse` saves the missing records.'
+  )
+  // A topic that becomes writable forgets some of its producers, so they are listed now.
+  const producers = await transactionalProducers(context, name, reports)
+  warnings.push(...offsetsAhead(context, link, mirrors))
+  if (command.dryRun !== true) {
+    await move(context, name, mirrors, ({ topicId, problem }) => ({
+      from: ['copying', 'paused', 'stopped'],
+      state: 'closing',
+      problem,
+      lostMs: lostMs.get(topicId)
+    }))
+    reports = await finish(context, name, mirrors, isWholeLink(command))
+    warnings.push(...uncommitted(context, mirrors, reports))
+  }
+  const worstMs = worst([...lostMs.values()])
+  const { transactions, problems } = await openTransactions(context, name, partitionsOf(context, mirrors), {
+    reports,
+    producers
+  })
+  return {
+    ...changeResult(command, namesOf(mirrors), [...warnings, ...problems, ...missingUsers(context, name)]),
+    partitions: endsOf(context, mirrors, reports),
+    lostSeconds: seconds(worstMs),
+    completeUntilMs: worstMs === undefined ? null : Math.floor(askedMs - worstMs),
+    transactions
+  }
+}
+
+const recoveryPointOf = (context: CommandContext, mirror: NamedMirror, reports: Reports): number | undefined =>
+  worst(partitionsOf(context, [mirror]).map((place) => reports.get(partitionText(place))?.recoveryPointMs))
+
+/** Group offsets wait only for running mirrors, so they may count work as done whose output is missing here. */
+function offsetsAhead(context: CommandContext, { name, groups }: Link, mirrors: readonly NamedMirror[]): LinkProblem[] {
+  const hasOtherTopics = namedMirrors(context, name).length > 1
+  return problemOf(
+    groups.length > 0 && hasOtherTopics ? namesOf(inState(mirrors, 'paused', 'stopped')) : [],
+    'offsets-ahead',
+    'group offsets did not wait for these paused or stopped topics, so a job that writes to them may skip input',
+    'Before you start such a job here, reset its group to the time at which copying ended, with `gregor groups reset-offsets`.'
+  )
+}
+
+function requireLeaders(context: CommandContext, link: string, partitions: readonly string[]): void {
+  if (partitions.length === 0) return
+  const topics = new Set(partitions.map((name) => name.replace(/-\d+$/, '')))
+  const hasOthers = selectReadOnly(context, link, {}).some(({ topic }) => !topics.has(topic))
+  const exclusion = topics.size > 3 ? 'TOPIC,..' : [...topics].join(',')
+  const alternative = ` To fail over the other topics now, run \`gregor link failover ${link} --exclude ${exclusion}\`.`
+  refuseIfAny(withoutLeader(partitions, hasOthers ? alternative : ''))
+}
+
+/** Returns the mirrors whose failover has begun. */
+export const failingOver = (context: CommandContext, link: string): NamedMirror[] =>
+  namedMirrors(context, link).filter(({ state, previousState }) => state === 'closing' && previousState !== 'promoting')
+
+const isClosed = ({ state }: PartitionReport): boolean => state === 'closing'
+const isCommitted = ({ committedOffset, endOffset }: PartitionReport): boolean => committedOffset >= endOffset
+
+/**
+ * Makes closing mirrors writable, or restores their earlier states if a partition has no leader. The stored ends should
+ * be committed first: if the leader then died, a reverse would not save the records that only that leader had.
+ */
+export async function finish(
+  context: CommandContext,
+  link: string,
+  mirrors: readonly NamedMirror[],
+  endsLink: boolean
+) {
+  const current = ({ topicId }: NamedMirror) => mirrorOf(context.image, topicId)
+  const wanted = { link, mirrors, timeoutMs: LEADERS_TIMEOUT_MS }
+  const reports = await awaitReports(context, wanted, (report) => isClosed(report) && isCommitted(report))
+  const missing = failing(partitionsOf(context, mirrors), reports, isClosed)
+  if (missing.length > 0) {
+    await move(context, link, mirrors, (mirror) => ({
+      from: ['closing'],
+      state: current(mirror)?.previousState ?? 'copying',
+      problem: current(mirror)?.problem
+    }))
+    requireLeaders(context, link, missing)
+  }
+  const transitionOf = (mirror: NamedMirror) => ({
+    from: ['closing'] as const,
+    state: 'failed-over' as const,
+    promotionPoints: pointsOf(context, mirror, reports),
+    lostMs: current(mirror)?.lostMs
+  })
+  const finishing = () => move(context, link, mirrors, transitionOf, endsLink ? 'ended' : undefined)
+  // After a lost response, the second attempt either commits the entry or is rejected because the first one did.
+  await finishing().catch(async (error: unknown) => {
+    await unlessFailed(finishing())
+    if (mirrors.some((mirror) => isReadOnly(current(mirror)))) throw error
+  })
+  return reports
+}
+
+const uncommitted = (context: CommandContext, mirrors: readonly NamedMirror[], reports: Reports): LinkProblem[] =>
+  problemOf(
+    failing(partitionsOf(context, mirrors), reports, isCommitted),
+    'not-replicated',
+    'the last copied records of these partitions are not on enough replicas yet',
+    'Start the brokers that are down. `gregor doctor` names them.'
+  )

@@ -1,0 +1,92 @@
+import { incidentsOf } from '@gregor/metadata'
+import { type CommandContext, problem, problemOf, RefusedError, refuseIfAny, requireLink } from './context.ts'
+import { inState, isWholeLink, move, namedMirrors, namesOf, selectReadOnly } from './mirrors.ts'
+import type { Change, ChangeResult, LinkCommand, LinkResults } from './types.ts'
+
+export const changeResult = (
+  { name, dryRun = false }: Change,
+  topics: readonly string[],
+  warnings: ChangeResult['warnings'] = []
+): ChangeResult => ({ link: name, dryRun, topics, warnings })
+
+export const missingUsers = ({ state }: CommandContext, link: string): ChangeResult['warnings'] =>
+  problemOf(
+    state.report(link).missingUsers,
+    'missing-users',
+    'these users of the source have no password in this cluster',
+    'If they log in with SCRAM, add them with `gregor users add` before their clients move.'
+  )
+
+function requireActive(context: CommandContext, name: string) {
+  const link = requireLink(context, name)
+  if (link.state !== 'ended') return link
+  const nextStep = `To copy in the other direction, run \`gregor link reverse ${name}\` against the old source.`
+  throw new RefusedError('conflict', problem('ended', `link ${name} has ended, and copies nothing`, nextStep))
+}
+
+export async function pauseLink(context: CommandContext, command: LinkCommand<'pause'>): Promise<ChangeResult> {
+  const { name, groups } = requireActive(context, command.name)
+  const mirrors = inState(selectReadOnly(context, name, command), 'copying')
+  const warnings = problemOf(
+    isWholeLink(command) || groups.length === 0 ? [] : namesOf(mirrors),
+    'offsets-ahead',
+    'group offsets do not wait for paused topics, so after a failover a job may skip input whose output went to these topics',
+    `If a job writes to them, pause the whole link instead, with \`gregor link pause ${name}\`.`
+  )
+  if (command.dryRun !== true) {
+    if (isWholeLink(command)) await context.change({ kind: 'update-link', name, fields: { state: 'paused' } })
+    else await move(context, name, mirrors, () => ({ from: ['copying'], state: 'paused' }))
+  }
+  return changeResult(command, namesOf(mirrors), warnings)
+}
+
+/** Also restarts stopped mirrors. Such a mirror stops again if the cause is still there. */
+export async function resumeLink(context: CommandContext, command: LinkCommand<'resume'>): Promise<ChangeResult> {
+  const { name, state } = requireActive(context, command.name)
+  if (state === 'paused' && !isWholeLink(command))
+    refuseIfAny([problem('paused', 'the whole link is paused', `Run \`gregor link resume ${name}\` without topics.`)])
+  const selected = selectReadOnly(context, name, command)
+  const mirrors = inState(selected, 'paused', 'stopped')
+  const linkState = state === 'paused' ? 'running' : undefined
+  if (command.dryRun !== true)
+    await move(context, name, mirrors, () => ({ from: ['paused', 'stopped'], state: 'copying' }), linkState)
+  const warnings = problemOf(
+    namesOf(inState(mirrors, 'stopped')),
+    'stopped',
+    'these topics had stopped, and stop again if the cause is still there',
+    `Check \`gregor link status ${name}\` in a few seconds.`
+  )
+  return changeResult(command, namesOf(state === 'paused' ? selected : mirrors), warnings)
+}
+
+export async function acknowledge(
+  context: CommandContext,
+  command: LinkCommand<'acknowledge'>
+): Promise<LinkResults['acknowledge']> {
+  const { name } = requireLink(context, command.name)
+  const incidents = incidentsOf(context.image, name)
+  if (command.dryRun !== true && incidents.length > 0) await context.change({ kind: 'clear-incidents', link: name })
+  return { ...changeResult(command, [...new Set(namesOf(incidents))]), incidents: incidents.length }
+}
+
+/** Keeps all topics, ACLs and group offsets. */
+export async function deleteLink(context: CommandContext, command: LinkCommand<'delete'>): Promise<ChangeResult> {
+  const { name, fencedTopics = [] } = requireLink(context, command.name)
+  refuseIfAny(
+    problemOf(
+      namesOf(selectReadOnly(context, name, {})),
+      'has-mirrors',
+      `link ${name} still has read-only mirrors`,
+      `Make them writable with \`gregor link promote ${name}\`, or without the source with \`gregor link failover ${name}\`.`
+    )
+  )
+  const topics = namesOf(namedMirrors(context, name))
+  if (command.dryRun !== true) await context.change({ kind: 'delete-link', name })
+  const warnings = problemOf(
+    fencedTopics,
+    'fence-remains',
+    'a promotion denied Write at the source on these topics, and the link no longer tracks those ACLs',
+    'If the source must accept writes again, remove its ACLs that deny Write to User:*.'
+  )
+  return changeResult(command, topics, warnings)
+}

@@ -1,0 +1,130 @@
+import { partitionText, type TopicPartition } from '@gregor/client'
+import {
+  isReadOnly,
+  type Link,
+  type LinkProblem,
+  type Mirror,
+  mirrorsOf,
+  type MirrorState,
+  type MirrorTransition
+} from '@gregor/metadata'
+import { nameMatcher } from '../state/select-topics.ts'
+import type { PartitionReport } from '../reports.ts'
+import { type CommandContext, problemOf, RefusedError, wait } from './context.ts'
+import type { PartitionEnd, TopicSelection } from './types.ts'
+
+export interface NamedMirror extends Mirror {
+  readonly topic: string
+}
+
+/** Keyed by `partitionText`. */
+export type Reports = ReadonlyMap<string, PartitionReport>
+
+export const POLL_MS = 20
+
+/** Returns the link's mirrors, sorted by name. */
+export function namedMirrors({ image }: Pick<CommandContext, 'image'>, link: string): NamedMirror[] {
+  return mirrorsOf(image, link)
+    .flatMap((mirror) => {
+      const topic = image.topics.get(mirror.topicId)
+      return topic === undefined ? [] : { ...mirror, topic: topic.name }
+    })
+    .sort((a, b) => (a.topic < b.topic ? -1 : 1))
+}
+
+export const namesOf = (mirrors: readonly { readonly topic: string }[]): string[] => mirrors.map(({ topic }) => topic)
+
+export const isWholeLink = ({ topics = [], excludedTopics = [] }: TopicSelection): boolean =>
+  topics.length + excludedTopics.length === 0
+
+/** Applies a selection. A pattern that matches nothing is refused, because it is probably a typing error. */
+export function select<Item extends { readonly topic: string }>(
+  items: readonly Item[],
+  { topics = [], excludedTopics = [] }: TopicSelection,
+  link: string
+): Item[] {
+  const names = namesOf(items)
+  const unmatched = [...topics, ...excludedTopics].filter((pattern) => !names.some(nameMatcher([pattern])))
+  const nextStep = `\`gregor link status ${link}\` lists the topics, in the cluster that has the link.`
+  const [unknown] = problemOf(unmatched, 'no-such-mirror', `link ${link} has no topic that matches`, nextStep)
+  if (unknown !== undefined) throw new RefusedError('not-found', unknown)
+  const [isIncluded, isExcluded] = [nameMatcher(topics.length > 0 ? topics : ['*']), nameMatcher(excludedTopics)]
+  return items.filter(({ topic }) => isIncluded(topic) && !isExcluded(topic))
+}
+
+export const selectReadOnly = (context: CommandContext, link: string, selection: TopicSelection): NamedMirror[] =>
+  select(namedMirrors(context, link), selection, link).filter(isReadOnly)
+
+export const partitionsOf = ({ image }: Pick<CommandContext, 'image'>, mirrors: readonly Mirror[]) =>
+  mirrors.flatMap(({ topicId }) => image.topics.get(topicId)?.partitions ?? [])
+
+export async function readReports(context: CommandContext, link: string): Promise<Reports> {
+  return new Map((await context.partitionReports(link)).map((report) => [partitionText(report), report]))
+}
+
+/** Polls the leaders until every partition's report passes `test`, or time runs out. Returns the last reports. */
+export async function awaitReports(
+  context: CommandContext,
+  { link, mirrors, timeoutMs }: { link: string; mirrors: readonly Mirror[]; timeoutMs: number },
+  test: (report: PartitionReport) => boolean
+): Promise<Reports> {
+  const deadlineMs = context.clock.monotonicMs() + timeoutMs
+  for (;;) {
+    const reports = await readReports(context, link)
+    const isDone = failing(partitionsOf(context, mirrors), reports, test).length === 0
+    if (isDone || context.clock.monotonicMs() >= deadlineMs) return reports
+    await wait(context, POLL_MS)
+  }
+}
+
+/** Returns the names of the partitions whose report is missing or fails `test`. */
+export const failing = (
+  partitions: readonly TopicPartition[],
+  reports: Reports,
+  test: (report: PartitionReport) => boolean = () => true
+): string[] => partitions.map(partitionText).filter((name) => !(reports.has(name) && test(reports.get(name)!)))
+
+export const withoutLeader = (partitions: readonly string[], alternative = ''): LinkProblem[] =>
+  problemOf(
+    partitions,
+    'no-leader',
+    'these partitions have no leader in this cluster, or the leader does not respond',
+    `If the mirrors are new, try again in a few seconds. Otherwise, start the brokers that are down. \`gregor why ${partitions[0]}\` names them, and explains how to continue without them.${alternative}`
+  )
+
+/** Returns the greatest value, or undefined if there are no values or any value is unknown. */
+export function worst(values: readonly (number | undefined)[]): number | undefined {
+  if (values.length === 0 || values.includes(undefined)) return undefined
+  return values.reduce((a, b) => Math.max(a!, b!))
+}
+
+export const seconds = (ms: number | undefined): number | null => (ms === undefined ? null : Math.ceil(ms) / 1000)
+
+export function endsOf(context: CommandContext, mirrors: readonly Mirror[], reports: Reports): PartitionEnd[] {
+  return partitionsOf(context, mirrors).map((place) => {
+    const { topic, partition, endOffset: offset, sourceEpoch } = reports.get(partitionText(place))!
+    return { topic, partition, offset, sourceEpoch }
+  })
+}
+
+export const pointsOf = (context: CommandContext, mirror: Mirror, reports: Reports): Mirror['promotionPoints'] =>
+  partitionsOf(context, [mirror]).map((place) => {
+    const { endOffset: offset, sourceEpoch, gapOffset } = reports.get(partitionText(place))!
+    return { offset, sourceEpoch, gapOffset }
+  })
+
+/** Changes the state of all the mirrors in one metadata entry. */
+export async function move<Item extends Mirror>(
+  context: CommandContext,
+  link: string,
+  mirrors: readonly Item[],
+  transitionOf: (mirror: Item) => Omit<MirrorTransition, 'topicId'>,
+  linkState?: Link['state']
+): Promise<void> {
+  const transitions = mirrors.map((mirror) => ({ topicId: mirror.topicId, ...transitionOf(mirror) }))
+  if (transitions.length > 0 || linkState !== undefined)
+    await context.change({ kind: 'move-mirrors', link, transitions, linkState })
+}
+
+export const inState = (mirrors: readonly NamedMirror[], ...states: readonly MirrorState[]): NamedMirror[] =>
+  mirrors.filter(({ state }) => states.includes(state))

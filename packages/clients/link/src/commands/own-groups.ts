@@ -1,0 +1,82 @@
+import { type FetchPosition, KafkaError, logPlace, offsetsAt, partitionText, retry } from '@gregor/client'
+import type { Link, LinkProblem } from '@gregor/metadata'
+import { atCoordinators, commitAsLink, listLocalGroups } from '../state/offsets/local-groups.ts'
+import { type GroupOffsets, readOffsets } from '../state/offsets/read-offsets.ts'
+import { nameMatcher } from '../state/select-topics.ts'
+import { type CommandContext, problemOf } from './context.ts'
+
+/**
+ * Prepares the old source's own groups for a reverse that cuts the logs at `cuts`.
+ *
+ * A group that the link copies is moved to the log start, and the link later replaces those offsets. Neither the cut nor
+ * the other cluster's current offsets would be safe until then. Both can mark input as done whose output is not here, so
+ * an early failover would skip that work. Nothing replaces the offsets of the other groups, so those move only to the cut.
+ */
+export async function prepareOwnGroups(
+  context: CommandContext,
+  link: Link,
+  cuts: readonly FetchPosition[],
+  { losesRecords, dryRun = false }: { readonly losesRecords: boolean; readonly dryRun?: boolean | undefined }
+): Promise<LinkProblem[]> {
+  const { local } = context
+  const topics = new Set(cuts.map(({ topic }) => topic))
+  const isCopied = nameMatcher(link.groups)
+  const query = { isGroupWanted: () => true, isTopicWanted: (topic: string) => topics.has(topic) }
+  return retry(local, async () => {
+    const [{ groups, failures }, listed] = await Promise.all([
+      readOffsets(local.cluster, { ...query, requiresStable: losesRecords }),
+      listLocalGroups(context)
+    ])
+    if (failures.length > 0) throw failures[0]!
+    if (!listed.isComplete) throw new KafkaError('a broker did not list its groups')
+    const hasMembers = ({ group }: GroupOffsets): boolean => listed.groups.get(group)?.groupState !== 'Empty'
+    const all = [...groups.values()]
+    const idle = losesRecords ? all.filter((group) => !group.isShareGroup && !hasMembers(group)) : []
+    const copied = idle.filter(({ group }) => isCopied(group))
+    const starts = copied.length === 0 ? [] : await offsetsAt(local.cluster, cuts, logPlace.earliest)
+    const toStart = movedBack(copied, starts)
+    const toCut = movedBack(
+      idle.filter(({ group }) => !isCopied(group)),
+      cuts
+    )
+    if (!dryRun)
+      await atCoordinators(context, [...toStart, ...toCut], async (coordinator, group) => {
+        // Every commit so far is from before the reverse, whatever the clocks say.
+        await commitAsLink(coordinator, group, Number.MAX_SAFE_INTEGER)
+      })
+    return [
+      ...problemOf(
+        idsOf(all.filter((group) => hasMembers(group) && isCopied(group.group))),
+        'groups-have-members',
+        'these groups still have members in this cluster, so their offsets may not follow the other cluster',
+        'Stop their consumers, and wait until their sessions have expired.'
+      ),
+      ...problemOf(
+        idsOf(toStart),
+        'groups-rewound',
+        "because records are cut, these groups go back to the start of the topics until the other cluster's offsets arrive",
+        `Do not start their consumers here before \`gregor link status ${link.name}\` shows the age of the group offsets.`
+      ),
+      ...problemOf(
+        idsOf(toCut),
+        'groups-rewound',
+        'the link does not copy these groups, so their offsets go back to the cut',
+        'Their consumers continue with the first record that the other cluster accepted.'
+      )
+    ]
+  })
+}
+
+const idsOf = (groups: readonly GroupOffsets[]): string[] => groups.map(({ group }) => group).sort()
+
+/** Returns the new values of the offsets that lie beyond `limits`. */
+function movedBack(groups: readonly GroupOffsets[], limits: readonly FetchPosition[]): GroupOffsets[] {
+  const limitOf = new Map(limits.map((limit) => [partitionText(limit), limit.offset]))
+  return groups.flatMap((group) => {
+    const offsets = group.offsets.flatMap((old) => {
+      const offset = limitOf.get(partitionText(old)) ?? Infinity
+      return old.offset > offset ? { ...old, offset, leaderEpoch: -1, metadata: '' } : []
+    })
+    return offsets.length === 0 ? [] : { ...group, offsets }
+  })
+}

@@ -1,0 +1,270 @@
+import { KafkaError, partitionText, unlessFailed } from '@gregor/client'
+import { type Link, type LinkProblem, mirrorOf } from '@gregor/metadata'
+import { topicMatcher } from '../state/select-topics.ts'
+import type { PartitionReport } from '../reports.ts'
+import type { Source } from '../source.ts'
+import {
+  atSource,
+  type CommandContext,
+  problem,
+  problemOf,
+  RefusedError,
+  refuseIfAny,
+  requireLink,
+  some,
+  wait,
+  withSource
+} from './context.ts'
+import {
+  catchUp,
+  drain,
+  type DrainLimits,
+  type Ends,
+  isLevelWith,
+  lagProblems,
+  movedSince,
+  prepareHold,
+  type Promotion,
+  readEnds,
+  WritersError
+} from './drain.ts'
+import { addFence, checkFence, fenceRemains, removeFence } from './fence.ts'
+import { changeResult, missingUsers } from './manage.ts'
+import {
+  awaitReports,
+  endsOf,
+  failing,
+  inState,
+  isWholeLink,
+  move,
+  namedMirrors,
+  namesOf,
+  partitionsOf,
+  pointsOf,
+  readReports,
+  type Reports,
+  selectReadOnly
+} from './mirrors.ts'
+import { listSourceTopics } from './source-topics.ts'
+import type { LinkCommand, LinkResults } from './types.ts'
+import { nameWriters } from './writers.ts'
+
+type Command = LinkCommand<'promote'>
+type Result = LinkResults['promote']
+
+const DEFAULT_WAIT_MS = 30_000
+/** How long a step may take while forwarded writes are held. Producers time out after 30 seconds by default. */
+const HOLD_STEP_MS = 5000
+
+export async function promote(context: CommandContext, command: Command): Promise<Result> {
+  const link = requireLink(context, command.name)
+  const deadlineMs = context.clock.monotonicMs() + (command.waitMs ?? DEFAULT_WAIT_MS)
+  const selected = selectReadOnly(context, link.name, command)
+  if (selected.length === 0 && (link.state === 'ended' || !isWholeLink(command)))
+    return { ...changeResult(command, []), partitions: [], fenced: false }
+  refuseIdle(link, selected)
+  return withSource(context, link, async (source) => {
+    const warnings = isWholeLink(command) ? await awaitNewTopics(context, source, link, deadlineMs) : []
+    const promotion = { context, source, link, mirrors: selectReadOnly(context, link.name, command) }
+    const startedMs = context.clock.wallMs()
+    const topics = namesOf(promotion.mirrors)
+    const toFence = command.fence === true ? await atSource(link, checkFence(source, topics)) : []
+    try {
+      await catchUp(promotion, deadlineMs)
+      if (link.forwardsWrites) {
+        await prepareHold(promotion, deadlineMs, command.fence === true)
+        // Most of the state is copied now, so that little is left while writes are held.
+        if (command.fence !== true) await copyState(promotion, deadlineMs)
+      }
+      const reports = await (command.dryRun === true
+        ? rehearse(promotion, command, deadlineMs, warnings)
+        : cutOver(promotion, command, deadlineMs, toFence))
+      warnings.push(...missingUsers(context, link.name))
+      const partitions = endsOf(context, promotion.mirrors, reports)
+      return { ...changeResult(command, topics, warnings), partitions, fenced: command.fence === true }
+    } catch (error) {
+      const cause = error instanceof WritersError ? await explain(promotion, command, error, startedMs) : error
+      if (!(cause instanceof RefusedError)) throw cause
+      const left = toFence.filter((topic) => requireLink(context, link.name).fencedTopics?.includes(topic))
+      throw new RefusedError(cause.refusal, ...cause.problems, ...fenceRemains(left))
+    }
+  })
+}
+
+function refuseIdle({ name, state }: Link, mirrors: Promotion['mirrors']): void {
+  const resume = `Run \`gregor link resume ${name}\` first, so that the last records are copied.`
+  refuseIfAny([
+    ...(state === 'paused' ? [problem('paused', 'the link is paused', resume)] : []),
+    ...problemOf(namesOf(inState(mirrors, 'paused')), 'paused', 'these topics are paused', resume),
+    ...problemOf(
+      namesOf(inState(mirrors, 'stopped')),
+      'stopped',
+      'copying has stopped for these topics',
+      `\`gregor link status ${name}\` shows why. To make them writable as they are, run \`gregor link failover ${name} TOPIC\`.`
+    )
+  ])
+}
+
+/** Waits for the mirrors of topics that are new at the source, because a link that has ended adds no mirrors. */
+async function awaitNewTopics(context: CommandContext, source: Source, link: Link, deadlineMs: number) {
+  const { image, clock } = context
+  const isCopied = topicMatcher(link)
+  for (; ; await wait(context, 250)) {
+    const wanted = (await atSource(link, listSourceTopics(source))).filter(({ topic }) => isCopied(topic))
+    const missing = namesOf(wanted).filter((name) => image.topicByName(name) === undefined)
+    const status = `\`gregor link status ${link.name}\` shows why.`
+    if (missing.length === 0) {
+      const clashes = wanted.filter(({ topic, topicId }) => {
+        const mirror = mirrorOf(image, image.topicByName(topic)!.id)
+        // The source may have re-created a topic whose mirror was failed over.
+        return mirror === undefined || (mirror.hasSourceId && mirror.topicId !== topicId)
+      })
+      const message = 'these topics were never copied, because this cluster has its own topics with the same names'
+      return problemOf(namesOf(clashes), 'topic-exists', message, 'If you need their records, keep the source.')
+    }
+    if (clock.monotonicMs() >= deadlineMs)
+      refuseIfAny(
+        problemOf(
+          missing,
+          'mirrors-pending',
+          'these topics of the source have no mirror yet',
+          `${status} To promote only the existing mirrors, name them, or use the pattern '*'.`
+        )
+      )
+  }
+}
+
+/** Retries until the deadline, because the source still lists a dead broker for several seconds. */
+async function copyState({ context, link, mirrors }: Promotion, deadlineMs: number): Promise<void> {
+  for (; ; await wait(context, 250)) {
+    try {
+      return await context.state.copyNow(link.name, namesOf(mirrors))
+    } catch (error) {
+      if (!(error instanceof KafkaError)) throw error
+      if (error.retriable && context.clock.monotonicMs() < deadlineMs) continue
+      const message = `configs, ACLs, schemas or group offsets could not be copied: ${error.message}`
+      refuseIfAny([problem('state-not-copied', message, `\`gregor link status ${link.name}\` shows what to do.`)])
+    }
+  }
+}
+
+function limitsOf({ context, link }: Promotion, { fence: isFenced = false }: Command, deadlineMs: number): DrainLimits {
+  // Forwarded writes are held meanwhile, and must be released within two seconds.
+  if (link.forwardsWrites) return { quietMs: 400, graceMs: 600, deadlineMs: context.clock.monotonicMs() + HOLD_STEP_MS }
+  // An ACL takes a moment to reach all brokers of the source.
+  return { quietMs: 2000, graceMs: isFenced ? 2000 : 250, deadlineMs }
+}
+
+/** A dry run neither holds writes nor adds a fence, so it cannot tell whether those measures would stop the writers. */
+async function rehearse(promotion: Promotion, command: Command, deadlineMs: number, warnings: LinkProblem[]) {
+  const { context, link } = promotion
+  const startedMs = context.clock.wallMs()
+  try {
+    await drain(promotion, limitsOf(promotion, { ...command, fence: false }, deadlineMs))
+    await copyState(promotion, deadlineMs)
+  } catch (error) {
+    if (!(error instanceof WritersError) || !(command.fence === true || link.forwardsWrites)) throw error
+    const nextStep =
+      command.fence === true
+        ? 'The fence will reject their writes, unless they are super users.'
+        : 'The promotion succeeds only if all of them write through this cluster.'
+    const { problems } = await explain(promotion, { ...command, fence: false }, error, startedMs)
+    warnings.push(...problems.map((found) => ({ ...found, nextStep })))
+  }
+  const reports = await readReports(context, link.name)
+  refuseIfAny(lagProblems(promotion, failing(partitionsOf(context, promotion.mirrors), reports), reports))
+  return reports
+}
+
+async function cutOver(promotion: Promotion, command: Command, deadlineMs: number, toFence: readonly string[]) {
+  const { context, source, link, mirrors } = promotion
+  const unfence = () => unlessFailed(removeFence(context, source, link.name, toFence))
+  let reports: Reports
+  try {
+    reports = await close(promotion, command, deadlineMs, toFence)
+  } catch (error) {
+    // The fence goes first, because it would reject the forwarded writes that the rollback releases.
+    await unfence()
+    await unlessFailed(rollBack(context, link.name))
+    throw error
+  }
+  try {
+    await move(
+      context,
+      link.name,
+      mirrors,
+      (mirror) => ({ from: ['closing'], state: 'promoted', promotionPoints: pointsOf(context, mirror, reports) }),
+      isWholeLink(command) ? 'ended' : undefined
+    )
+  } catch (error) {
+    // The entry may have been committed although its response was lost. In that case the rollback is rejected.
+    await unlessFailed(rollBack(context, link.name))
+    const states = mirrors.map(({ topicId }) => mirrorOf(context.image, topicId)?.state)
+    if (states.includes('copying')) await unfence()
+    if (!states.includes('promoted')) throw error
+  }
+  return reports
+}
+
+/** Brings the mirrors to `closing`, with exactly the source's records. Returns the leaders' final reports. */
+async function close(promotion: Promotion, command: Command, deadlineMs: number, toFence: readonly string[]) {
+  const { context, source, link, mirrors } = promotion
+  await move(context, link.name, mirrors, () => ({ from: ['copying'], state: 'promoting' }))
+  if (link.forwardsWrites)
+    await requireReports(
+      promotion,
+      ({ state, forwardsInFlight = 0 }) => state === 'promoting' && forwardsInFlight === 0
+    )
+  await addFence(context, source, link, toFence)
+  const limits = limitsOf(promotion, command, deadlineMs)
+  const ends = await drain(promotion, limits)
+  await copyState(promotion, limits.deadlineMs)
+  await move(context, link.name, mirrors, () => ({ from: ['promoting'], state: 'closing' }))
+  const reports = await requireReports(promotion, ({ state }) => state === 'closing')
+  await requireUnmoved(promotion, ends)
+  // A leader that was elected after `drain` has not compared its log, but it has every committed record.
+  const differing = failing(partitionsOf(context, mirrors), reports, (report) =>
+    isLevelWith(ends)({ ...report, isVerified: true })
+  )
+  refuseIfAny(lagProblems(promotion, differing, reports))
+  return reports
+}
+
+async function requireReports(promotion: Promotion, test: (report: PartitionReport) => boolean): Promise<Reports> {
+  const { context, link, mirrors } = promotion
+  const reports = await awaitReports(context, { link: link.name, mirrors, timeoutMs: HOLD_STEP_MS }, test)
+  refuseIfAny(lagProblems(promotion, failing(partitionsOf(context, mirrors), reports, test), reports))
+  return reports
+}
+
+async function requireUnmoved(promotion: Promotion, ends: Ends): Promise<void> {
+  const moved = movedSince(ends, await readEnds(promotion))
+  if (moved.length > 0) throw new WritersError('source-still-written', moved)
+}
+
+/** Returns the mirrors of an unfinished promotion to `copying`. */
+export function rollBack(context: CommandContext, link: string): Promise<void> {
+  const mirrors = namedMirrors(context, link).filter(
+    ({ state, previousState }) => state === 'promoting' || (state === 'closing' && previousState === 'promoting')
+  )
+  return move(context, link, mirrors, () => ({ from: ['promoting', 'closing'], state: 'copying' }))
+}
+
+async function explain({ source }: Promotion, { fence }: Command, { code, partitions }: WritersError, sinceMs: number) {
+  const writers = (await unlessFailed(nameWriters(source, partitions, sinceMs))) ?? []
+  const places = some(partitions.map(partitionText))
+  const who =
+    writers.length > 0 ? some(writers) : 'producers that are not idempotent, or that the source does not describe'
+  if (code === 'open-transaction') {
+    const nextStep = 'Let the producers commit or abort, or wait until their transactions time out.'
+    return new RefusedError('conflict', problem(code, `transactions are open in ${places}, by ${who}`, nextStep))
+  }
+  const nextStep =
+    fence === true
+      ? 'The fence had no effect on them, because ACLs do not apply to super users. Stop these producers.'
+      : 'Stop these producers, or deny their writes with --fence.'
+  return new RefusedError(
+    'conflict',
+    problem(code, `the source still receives writes in ${places}, from ${who}`, nextStep)
+  )
+}

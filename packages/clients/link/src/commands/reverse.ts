@@ -1,0 +1,241 @@
+import type { TopicId } from '@gregor/base'
+import { endOffsets, partitionText, retry } from '@gregor/client'
+import { ConfigResourceType } from '@gregor/config'
+import {
+  AclOperation,
+  aclText,
+  fenceAcl,
+  isReadOnly,
+  type Link,
+  LINK_CONFIG,
+  type LinkDescription,
+  linkOf,
+  type LinkProblem,
+  MIRROR_CONFIG,
+  type MirrorDescription,
+  mirrorOf,
+  type TopicImage
+} from '@gregor/metadata'
+import { divergedTopicOf } from '../records/diverged.ts'
+import { leaderEpochsOf } from '../state/offsets/source-ends.ts'
+import { nameMatcher, schemasTopic, topicMatcher } from '../state/select-topics.ts'
+import type { Source } from '../source.ts'
+import { checkFromAllBrokers } from './check-source.ts'
+import { atSource, type CommandContext, problem, problemOf, RefusedError, refuseIfAny, withSource } from './context.ts'
+import { aclProblems, clashesAmong, validate } from './create.ts'
+import { divergenceOf } from './diverged.ts'
+import { changeResult } from './manage.ts'
+import { isWholeLink, namesOf, select } from './mirrors.ts'
+import { prepareOwnGroups } from './own-groups.ts'
+import { isDenied, listSourceTopics, missingPermissions, readJsonConfig, type SourceTopic } from './source-topics.ts'
+import type { LinkCommand, LinkResults } from './types.ts'
+
+const DIVERGED_TOPICS = divergedTopicOf('*')
+const isDivergedTopic = nameMatcher([DIVERGED_TOPICS])
+
+type Command = LinkCommand<'reverse'>
+
+/** A topic of this cluster that the other cluster has copied. */
+interface Pair extends SourceTopic {
+  readonly here: TopicImage
+  readonly there: MirrorDescription
+}
+
+/** Makes this cluster's topics mirrors of the cluster that took them over. Their leaders then save and cut the logs. */
+export async function reverse(context: CommandContext, command: Command): Promise<LinkResults['reverse']> {
+  const { name } = command
+  validate(name, command)
+  const known = linkOf(context.image, name)
+  const bootstrap = command.bootstrap ?? known?.bootstrap
+  if (bootstrap === undefined) {
+    const nextStep = 'Run the command against the old source, and name the cluster that took over with --source.'
+    throw new RefusedError('invalid', problem('no-source', `this cluster has no link ${name}`, nextStep))
+  }
+  const address = { name, bootstrap, client: command.client ?? known?.client }
+  const checked = await checkFromAllBrokers(context, {
+    ...address,
+    ...(known && { sourceClusterId: known.sourceClusterId })
+  })
+  const { sourceClusterId } = checked
+  const connection = { ...address, sourceClusterId, bytesPerSecond: command.bytesPerSecond ?? known?.bytesPerSecond }
+  const { link, pairs, warnings } = await withSource(context, connection, (source) =>
+    atSource(connection, plan(context, source, command, connection))
+  )
+  const points = pairs.flatMap(({ topic, here, there }) =>
+    here.partitions.map(({ partition }) => ({
+      topic,
+      partition,
+      offset: 0,
+      sourceEpoch: -1,
+      ...there.promotionPoints?.[partition]
+    }))
+  )
+  const diverged = await divergenceOf(context.local, points)
+  if (pairs.length > 0) {
+    // A cut may also remove only transaction markers, which `diverged` does not list.
+    const ends = await retry(context.local, () => endOffsets(context.local.cluster, points))
+    const losesRecords = diverged.length > 0 || points.some(({ offset }, index) => ends[index]!.offset > offset)
+    const divergedAt = new Map(diverged.map((found) => [partitionText(found), found]))
+    const cuts = points.map((point) => divergedAt.get(partitionText(point)) ?? point)
+    warnings.push(...(await prepareOwnGroups(context, link, cuts, { losesRecords, dryRun: command.dryRun })))
+  }
+  if (command.dryRun !== true && pairs.length > 0) {
+    // The link copies the other cluster's configs a moment later.
+    const topics = pairs.map(({ topic, here, there, partitions }) => ({
+      name: topic,
+      sourceTopicId: here.id,
+      partitions: here.partitions.length,
+      configs: Object.fromEntries(context.image.configOverrides(ConfigResourceType.topic, topic)),
+      sourceEpochs: leaderEpochsOf(partitions),
+      takeoverPoints: there.promotionPoints,
+      takeoverAtMs: there.sinceMs,
+      sourceProducerIdsEnd: there.producerIdsEnd,
+      adoptsTopic: true,
+      reversals: (there.reversals ?? 0) + 1
+    }))
+    const fences = pairs.filter(({ there }) => there.isFenced).map(({ topic }) => fenceAcl(topic))
+    await context.change({ kind: 'reverse-link', link, topics, removedAcls: fences })
+  }
+  return { ...changeResult(command, namesOf(pairs), [...checked.warnings, ...warnings]), sourceClusterId, diverged }
+}
+
+type Connection = Pick<Link, 'name' | 'bootstrap' | 'client' | 'sourceClusterId' | 'bytesPerSecond'>
+
+async function plan(context: CommandContext, source: Source, command: Command, connection: Connection) {
+  const { image } = context
+  const all = await listSourceTopics(source)
+  const isShared = ({ topic, topicId }: SourceTopic): boolean => image.topics.get(topicId as TopicId)?.name === topic
+  const shared = all.filter(isShared)
+  const isSelected = topicMatcher({
+    topics: command.topics ?? ['*'],
+    excludedTopics: command.excludedTopics ?? [],
+    schemas: 'topic'
+  })
+  refuseIfAny(
+    missingPermissions(
+      shared.filter(({ topic }) => isSelected(topic)),
+      { forwardsWrites: false }
+    )
+  )
+  const described = shared.filter((one) => !isDenied(one.topicAuthorizedOperations, AclOperation.describeConfigs))
+  const pairs = pairsOf(context, command, described, await readJsonConfig(source, namesOf(described), MIRROR_CONFIG))
+  const first = namesOf(pairs).slice(0, 1)
+  const [original] = (await readJsonConfig<LinkDescription>(source, first, LINK_CONFIG)).values()
+  const draft = linkFor(context, connection, isWholeLink(command) ? original : undefined, original, namesOf(pairs))
+  const isCopied = topicMatcher(draft)
+  // A running link may have created mirrors since `shared` was computed.
+  const others = all.filter((one) => isCopied(one.topic) && !isShared(one))
+  const clashes = clashesAmong(context, others)
+  const link = { ...draft, excludedTopics: [...draft.excludedTopics, ...clashes] }
+  refuseIfAny(await aclProblems(source, link))
+  const added = namesOf(others).filter((topic) => !clashes.includes(topic))
+  const foreignFences = pairs.filter(({ topic, there }) => !there.isFenced && image.acls.has(aclText(fenceAcl(topic))))
+  const warnings: LinkProblem[] = [
+    ...problemOf(
+      clashes,
+      'topic-exists',
+      'these topics are left out, because each cluster has its own',
+      'Both keep their records.'
+    ),
+    ...problemOf(
+      added,
+      'topics-added',
+      'the link also copies these topics, which this cluster lacks',
+      'To leave them out, name the topics to reverse.'
+    ),
+    ...problemOf(
+      namesOf(foreignFences),
+      'fence-remains',
+      'an ACL of this cluster denies Write to User:* on these topics',
+      'Unless that is intended, remove the ACL before you promote the topics here.'
+    )
+  ]
+  return { link, pairs, warnings }
+}
+
+/** Returns the selected topics that are not mirrors here yet. Refuses unless all are writable in the other cluster. */
+function pairsOf(
+  { image }: CommandContext,
+  command: Command,
+  shared: readonly SourceTopic[],
+  descriptions: ReadonlyMap<string, MirrorDescription>
+): Pair[] {
+  const { name } = command
+  const copied = shared.flatMap((one) => {
+    const there = descriptions.get(one.topic)
+    return there === undefined ? [] : { ...one, there, here: image.topicByName(one.topic)! }
+  })
+  // A cluster must be able to write to its own `.diverged` topics, so they never become mirrors.
+  const ofLink = copied.filter(({ topic, there }) => there.link === name && !isDivergedTopic(topic))
+  if (ofLink.length === 0) {
+    const links = [...new Set(copied.map(({ there }) => there.link))]
+    const nextStep =
+      links.length > 0
+        ? `Use the name that the link has there: ${links.join(', ')}.`
+        : "Run the command against the old source. Name the Gregor cluster that took over with --source, and check that the link's user may describe the topics."
+    const message = `the other cluster has no topics that link ${name} copied from this cluster`
+    throw new RefusedError('not-found', problem('nothing-to-reverse', message, nextStep))
+  }
+  const pairs = select(ofLink, command, name).filter(
+    ({ here }) => mirrorOf(image, here.id)?.link !== name || !isReadOnly(mirrorOf(image, here.id))
+  )
+  const namesWhere = (test: (pair: Pair) => boolean): string[] => namesOf(pairs.filter(test))
+  refuseIfAny([
+    ...problemOf(
+      namesWhere(({ there }) => isReadOnly(there)),
+      'not-promoted',
+      'these topics are still read-only mirrors in the other cluster',
+      `First run \`gregor link promote ${name}\` or \`gregor link failover ${name}\` there, or leave them out with --exclude.`
+    ),
+    ...problemOf(
+      namesWhere(({ here, there }) => (mirrorOf(image, here.id)?.reversals ?? 0) > (there.reversals ?? 0)),
+      'took-over-last',
+      'this cluster took these topics over last, so it has the newer records',
+      `Run \`gregor link reverse ${name}\` against the other cluster, and name this one with --source.`
+    ),
+    ...problemOf(
+      namesWhere(({ here }) => isReadOnly(mirrorOf(image, here.id))),
+      'topic-exists',
+      'these topics are mirrors of another link in this cluster',
+      'Fail them over on that link first, or leave them out with --exclude.'
+    ),
+    ...problemOf(
+      namesWhere(({ here, partitions }) => here.partitions.length > partitions.length),
+      'more-partitions',
+      'these topics have more partitions here than in the other cluster',
+      'Add the partitions there with `gregor topics alter TOPIC --partitions COUNT`.'
+    )
+  ])
+  return pairs
+}
+
+/** The reversed link copies what the original link copied. If only some topics are reversed, it names them. */
+function linkFor(
+  { image }: CommandContext,
+  connection: Connection,
+  patterns: LinkDescription | undefined,
+  original: LinkDescription | undefined,
+  names: readonly string[]
+): Link {
+  const known = linkOf(image, connection.name)
+  const active = known?.state === 'ended' ? undefined : known
+  const { groups = ['*'], copiesAcls = true } = active ?? original ?? {}
+  // After some topics were reversed by name, a reverse of the whole link must still add the original patterns.
+  const topics = [...new Set([...(active?.topics ?? []), ...(patterns?.topics ?? [])])]
+  const excludedTopics = [...(active?.excludedTopics ?? []), ...(patterns?.excludedTopics ?? [])]
+  const copiesSchemas = names.includes(schemasTopic) || (patterns?.copiesSchemas ?? false)
+  const schemas = copiesSchemas ? 'topic' : (active?.schemas ?? 'none')
+  const isCovered = topicMatcher({ topics, excludedTopics: [], schemas })
+  return {
+    ...connection,
+    state: active?.state ?? 'running',
+    topics: [...topics, ...names.filter((topic) => !isCovered(topic))],
+    excludedTopics: [...new Set([...excludedTopics, DIVERGED_TOPICS])].filter((pattern) => !names.includes(pattern)),
+    groups,
+    copiesAcls,
+    schemas,
+    keepsRecords: active?.keepsRecords ?? false,
+    forwardsWrites: active?.forwardsWrites ?? false,
+    fencedTopics: known?.fencedTopics?.filter((topic) => !names.includes(topic))
+  }
+}

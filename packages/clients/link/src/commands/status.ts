@@ -1,0 +1,145 @@
+import { duration } from '@gregor/base/format'
+import { partitionText } from '@gregor/client'
+import { incidentsOf, isReadOnly, type Link, type LinkProblem, linksOf } from '@gregor/metadata'
+import { lagOf } from '../records/core/lag.ts'
+import type { SyncReport } from '../reports.ts'
+import { type CommandContext, problem, problemOf, requireLink } from './context.ts'
+import { fencedInVain, fenceRemains } from './fence.ts'
+import { mergeProblems } from './merge-problems.ts'
+import {
+  failing,
+  inState,
+  type NamedMirror,
+  namedMirrors,
+  namesOf,
+  partitionsOf,
+  readReports,
+  type Reports,
+  seconds,
+  withoutLeader,
+  worst
+} from './mirrors.ts'
+import type { LinkCommand, LinkResults, LinkStatus, MirrorStatus, StatusProblem } from './types.ts'
+
+/** A link is not healthy if a failover would lose more than this. */
+const BEHIND_MS = 60_000
+
+export async function status(context: CommandContext, { name }: LinkCommand<'status'>): Promise<LinkResults['status']> {
+  const links = name === undefined ? linksOf(context.image) : [requireLink(context, name)]
+  const sorted = links.toSorted((a, b) => (a.name < b.name ? -1 : 1))
+  return { links: await Promise.all(sorted.map((link) => statusOf(context, link))) }
+}
+
+async function statusOf(context: CommandContext, link: Link): Promise<LinkStatus> {
+  const { name, state, bootstrap, sourceClusterId, forwardsWrites } = link
+  const reports = await readReports(context, name)
+  const mirrors = namedMirrors(context, name)
+  const readOnly = mirrors.filter(isReadOnly)
+  const sync = context.state.report(name)
+  const problems = problemsOf(context, link, { mirrors: readOnly, reports, sync })
+  const incidents = incidentsOf(context.image, name)
+    .map((incident) => ({ ...incident, partition: incident.partition ?? null }))
+    .sort((a, b) => a.atMs - b.atMs)
+  return {
+    name,
+    state,
+    bootstrap,
+    sourceClusterId,
+    forwardsWrites,
+    copiesGroups: link.groups.length > 0,
+    healthy: problems.length + incidents.length === 0,
+    ...progressOf(context, link, readOnly, reports),
+    offsetsAgeSeconds: state === 'ended' ? null : seconds(sync.offsetsAgeMs),
+    copiedGroups: sync.copiedGroups,
+    localGroups: sync.localGroups,
+    missingUsers: sync.missingUsers,
+    mirrors: mirrors.map((mirror): MirrorStatus => ({
+      topic: mirror.topic,
+      state: mirror.state === 'copying' && state === 'paused' ? 'paused' : mirror.state,
+      sinceMs: mirror.sinceMs,
+      partitions: partitionsOf(context, [mirror]).length,
+      ...progressOf(context, link, [mirror].filter(isReadOnly), reports),
+      lostSeconds: mirror.state === 'failed-over' ? seconds(mirror.lostMs) : null
+    })),
+    problems,
+    incidents
+  }
+}
+
+function progressOf(context: CommandContext, link: Link, mirrors: readonly NamedMirror[], reports: Reports) {
+  const all = partitionsOf(context, mirrors).map((place) => reports.get(partitionText(place)))
+  const isIdle = link.state === 'paused' || inState(mirrors, 'paused', 'stopped').length > 0
+  const lags = all.map((report) => (report === undefined || report.problem !== undefined ? undefined : lagOf(report)))
+  return {
+    recoveryPointSeconds: seconds(worst(all.map((report) => report?.recoveryPointMs))),
+    lag: isIdle || worst(lags) === undefined ? null : lags.reduce<number>((sum, lag) => sum + lag!, 0)
+  }
+}
+
+interface Facts {
+  /** The read-only mirrors. */
+  readonly mirrors: readonly NamedMirror[]
+  readonly reports: Reports
+  readonly sync: SyncReport
+}
+
+function problemsOf(context: CommandContext, link: Link, { mirrors, reports, sync }: Facts): StatusProblem[] {
+  const { name, state } = link
+  const partitions = partitionsOf(context, mirrors)
+  const reported = mergeProblems([
+    ...sync.problems,
+    ...mirrors.flatMap(({ problem: found, topic }) => (found === undefined ? [] : { ...found, topic })),
+    ...partitions.flatMap((place) => {
+      const found = reports.get(partitionText(place))?.problem
+      return found === undefined ? [] : { ...found, topic: place.topic }
+    })
+  ])
+  const unreported = partitions.filter((place) => !reports.has(partitionText(place)))
+  const paused = namesOf(inState(mirrors, 'paused'))
+  const resume = `Run \`gregor link resume ${name}\`. Until then, the recovery point grows.`
+  const problems = [
+    ...reported,
+    ...about(namesOf(unreported), withoutLeader(unreported.map(partitionText))),
+    ...(state === 'paused'
+      ? about([], [problem('paused', 'the link is paused', resume)])
+      : about(paused, problemOf(paused, 'paused', 'these topics are paused', resume))),
+    ...about([], fenceRemains(fencedInVain(link, mirrors)))
+  ]
+  // A slow or unknown recovery point is reported only if no other problem explains it.
+  if (state === 'paused' || reported.some(({ topics }) => topics.length === 0)) return problems
+  const explained = new Set(problems.flatMap(({ topics }) => topics))
+  const others = mirrors.filter(({ topic }) => !explained.has(topic))
+  return [...problems, ...delays(context, link, { mirrors: others, reports, sync })]
+}
+
+function delays(context: CommandContext, { name, state }: Link, { mirrors, reports, sync }: Facts): StatusProblem[] {
+  const topicsWhere = (test: (ms: number | undefined) => boolean): string[] =>
+    namesOf(
+      mirrors.filter(
+        (mirror) => failing(partitionsOf(context, [mirror]), reports, (one) => !test(one.recoveryPointMs)).length > 0
+      )
+    )
+  const unknown = topicsWhere((ms) => ms === undefined)
+  const behind = topicsWhere((ms) => ms !== undefined && ms > BEHIND_MS)
+  const watch = `Run \`gregor link status ${name}\` again, and check that the lag falls.`
+  const isSilent = state === 'running' && unknown.length === 0 && sync.contactAgeMs === undefined
+  return [
+    ...about(
+      unknown,
+      problemOf(unknown, 'recovery-point-unknown', 'these topics have not caught up with the source yet', watch)
+    ),
+    ...about(
+      behind,
+      problemOf(
+        behind,
+        'behind',
+        `a failover would lose more than ${duration(BEHIND_MS)} of these topics`,
+        `${watch} If it does not, check the link's rate limit and the network between the clusters.`
+      )
+    ),
+    ...about([], isSilent ? [problem('source-not-contacted', 'the source has not responded yet', watch)] : [])
+  ]
+}
+
+const about = (topics: readonly string[], problems: readonly LinkProblem[]): StatusProblem[] =>
+  problems.map((found) => ({ ...found, topics: [...new Set(topics)] }))

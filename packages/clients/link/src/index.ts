@@ -1,0 +1,5 @@
+export type * from './ports.ts'
+export type * from './reports.ts'
+export type * from './parts.ts'
+export type * from './commands/types.ts'
+export { Links } from './links.ts'

@@ -1,0 +1,32 @@
+import type { MetadataDelta } from '@gregor/metadata'
+import type { LinkPorts } from './ports.ts'
+import type { PartitionReport, SyncReport } from './reports.ts'
+
+/** The ports, and the reports that the parts of a link need from each other. */
+export interface LinkContext extends LinkPorts {
+  /** Asks all leaders of the link's read-only mirrors. A partition whose leader does not respond is left out. */
+  readonly partitionReports: (link: string) => Promise<readonly PartitionReport[]>
+  /** Asks the broker that manages links how old the applied group offsets are. Undefined if that is not known. */
+  readonly offsetsAgeMs: (link: string) => Promise<number | undefined>
+}
+
+export interface LinkPart {
+  /** Called after each change of the metadata. The part reads the state that already exists when it is constructed. */
+  apply(delta: MetadataDelta): void
+  stop(): Promise<void>
+}
+
+/** Copies the records of the mirror partitions that this broker leads. */
+export interface RecordCopier extends LinkPart {
+  report(link: string): readonly PartitionReport[]
+}
+
+/** Copies topics, configs, ACLs, schemas and group offsets. It is idle unless this broker manages links. */
+export interface StateCopier extends LinkPart {
+  report(link: string): SyncReport
+  /**
+   * Reads the source once more, and resolves when its partition counts, configs, ACLs, schemas and group offsets have
+   * been applied here. A promotion calls this last. Rejects with a KafkaError if anything could not be applied.
+   */
+  copyNow(link: string, topics: readonly string[]): Promise<void>
+}

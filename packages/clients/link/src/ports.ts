@@ -1,0 +1,47 @@
+import type { BrokerId, Clock, Logger, Metrics, Random, Scheduler } from '@gregor/base'
+import type { ClientContext, Dial } from '@gregor/client'
+import type { Link, LinkChange, MetadataImage } from '@gregor/metadata'
+import type { MirrorLogs, Replicas } from '@gregor/replication'
+
+/** A version or a config, with the fields of a schema registry's response. */
+export interface RegistryItem {
+  readonly kind: 'version' | 'config'
+  /** Empty for the config of the whole registry. */
+  readonly subject: string
+  readonly fields: Readonly<Record<string, unknown>>
+}
+
+export interface RegistryPorts {
+  /** Sends a GET request with the credentials in the link's client file. Rejects if there is no response. */
+  readonly get: (link: Pick<Link, 'client'>, url: string) => Promise<{ readonly status: number; readonly body: string }>
+  /** Stores items in this cluster's registry. Returns, for each item, the reason why it was left out, or null. */
+  readonly importItems: (items: readonly RegistryItem[]) => Promise<readonly (string | null)[]>
+}
+
+/** Everything that links need from their broker. The simulator provides the same ports. */
+export interface LinkPorts {
+  readonly nodeId: BrokerId
+  /** Updated in place. */
+  readonly image: MetadataImage
+  readonly replicas: Replicas & MirrorLogs
+  /** A client of this cluster. Its requests are not subject to ACLs or quotas. */
+  readonly local: ClientContext
+  /**
+   * Resolves once the change is committed and this broker's image contains it. If the controller rejects the change or
+   * is unavailable, rejects with a KafkaError.
+   */
+  readonly change: (change: LinkChange) => Promise<void>
+  /** Reads the link's client file. Rejects with a KafkaError if this broker has no such file, or cannot use it. */
+  readonly dialSource: (link: Pick<Link, 'name' | 'client'>) => Promise<Dial>
+  /** Undefined in the simulator, which has no schema registry. */
+  readonly registries?: RegistryPorts
+  /** Passes a request to `Links.serve` on a broker, which may be this one. Rejects if there is no response in time. */
+  readonly askBroker: (broker: BrokerId, json: string, timeoutMs: number) => Promise<string>
+  /** The memory that all links of this broker may use for fetched records that are not yet committed. */
+  readonly memoryBytes: number
+  readonly clock: Clock
+  readonly scheduler: Scheduler
+  readonly random: Random
+  readonly logger: Logger
+  readonly metrics: Metrics
+}

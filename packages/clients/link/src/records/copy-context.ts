@@ -1,0 +1,18 @@
+import type { ByteRate, Logger, Semaphore } from '@gregor/base'
+import type { Link } from '@gregor/metadata'
+import type { LinkContext } from '../parts.ts'
+import type { FetchMemory } from './fetch-memory.ts'
+import type { LinkMeters } from './link-meters.ts'
+
+/** What the partitions and connections of one link share. */
+export interface CopyContext {
+  readonly ports: LinkContext
+  readonly logger: Logger
+  /** The link's current settings. */
+  link: Link
+  readonly memory: FetchMemory
+  /** Limits the partitions that write to `.diverged` topics, because thousands can diverge at once. */
+  readonly saves: Semaphore
+  readonly rate: ByteRate
+  readonly meters: LinkMeters
+}

@@ -1,0 +1,130 @@
+import { RecoveryPoint } from './recovery-point.ts'
+import { Suspicion } from './suspicion.ts'
+
+/** A first pass always takes some time, so a tiny delete.retention.ms must not restart it. */
+const FIRST_PASS_MS_MIN = 2000
+const END_GAP_MS = 3000
+/** Redpanda hides one batch for each transaction. A larger range without records is more likely a fault. */
+const END_GAP_OFFSETS_MAX = 1000
+
+/** The progress of one mirror partition, and the decisions that depend on it. */
+export class PartitionCopy {
+  /** The offset of the next fetch. */
+  nextOffset = 0
+  /** The source's high watermark in the latest fetch. */
+  sourceEndOffset: number | undefined
+  /** The size of the appended batches that are not yet committed. */
+  heldBytes = 0
+  /** True once the log has been emptied, which voids the recovery points of earlier leaders. */
+  isCopiedAgain = false
+  #recovery = new RecoveryPoint()
+  #held: { readonly endOffset: number; readonly bytes: number }[] = []
+  /** The start of the source leader's epoch. An earlier leader may have committed everything below it (KIP-207). */
+  #epochStartOffset = 0
+  /** The source has no batches from `nextOffset` to this offset. */
+  #gapEndOffset = 0
+  readonly #gap = new Suspicion()
+  /** When copying into an empty log began. */
+  #passStartMs: number | undefined
+  /** What to do if compaction overtakes the copy before the mirror has caught up. */
+  #nextRemedy: 'copy-again' | 'report' | undefined = 'copy-again'
+
+  get endOffset(): number {
+    return Math.max(this.nextOffset, this.#gapEndOffset)
+  }
+
+  get isBehind(): boolean {
+    return this.sourceEndOffset !== undefined && this.endOffset < this.sourceEndOffset
+  }
+
+  /** When the newest fetch was sent whose high watermark is committed here. */
+  get recoveryMs(): number | undefined {
+    return this.#recovery.sentMs
+  }
+
+  /** Starts or continues copying, after the logs were compared. */
+  resume(start: { nextOffset: number; epochStartOffset: number; isLogEmpty: boolean }, nowMs: number): void {
+    this.moveTo(start.nextOffset)
+    this.#epochStartOffset = start.epochStartOffset
+    if (start.isLogEmpty) this.#passStartMs = nowMs
+  }
+
+  moveTo(nextOffset: number): void {
+    this.nextOffset = nextOffset
+    this.#gapEndOffset = 0
+    this.#gap.clear()
+  }
+
+  appended(nextOffset: number, bytes: number): void {
+    this.moveTo(nextOffset)
+    this.#held.push({ endOffset: nextOffset, bytes })
+    this.heldBytes += bytes
+  }
+
+  /** Notes that the source had this high watermark at `sentMs` or later. */
+  observe(highWatermark: number, sentMs: number): void {
+    this.sourceEndOffset = highWatermark
+    this.#recovery.observe(Math.max(highWatermark, this.#epochStartOffset), sentMs)
+    if (!this.isBehind) this.#nextRemedy = 'copy-again'
+  }
+
+  /** Notes a response without records below the high watermark. Returns true once that looks like a gap in the log. */
+  suspectsEndGap(nowMs: number): boolean {
+    if (!this.isBehind || this.sourceEndOffset! - this.nextOffset > END_GAP_OFFSETS_MAX) return false
+    return this.#gap.observe(this.sourceEndOffset!, nowMs, END_GAP_MS)
+  }
+
+  /** Fetches still start at `nextOffset`, so no record is skipped if this turns out to be wrong. */
+  acceptEndGap(endOffset: number): void {
+    this.#gapEndOffset = endOffset
+  }
+
+  /** Every record of the source below `offset` is committed here. Returns the number of bytes that this releases. */
+  commit(offset: number): number {
+    this.#recovery.commit(offset)
+    let bytes = 0
+    while (this.#held.length > 0 && this.#held[0]!.endOffset <= offset) bytes += this.#held.shift()!.bytes
+    this.heldBytes -= bytes
+    return bytes
+  }
+
+  /** Stops counting the uncommitted batches, and returns their size. */
+  releaseAll(): number {
+    const bytes = this.heldBytes
+    this.#held = []
+    this.heldBytes = 0
+    return bytes
+  }
+
+  /** Follows a truncation at the source. */
+  truncate(endOffset: number): void {
+    this.moveTo(endOffset)
+    this.sourceEndOffset = undefined
+    this.#recovery.truncate(endOffset)
+  }
+
+  /**
+   * Decides what to do about offsets that compaction has removed before they were copied. They were all written after
+   * the recovery point, so they can include tombstones and markers only if that is older than delete.retention.ms.
+   * `storedRecoveryMs` is the recovery point that an earlier leader had reached, or else when this leader took over.
+   */
+  remedyForGaps(
+    deleteRetentionMs: number,
+    storedRecoveryMs: number,
+    nowMs: number
+  ): 'copy-again' | 'report' | undefined {
+    const recoveryMs = this.recoveryMs ?? (this.#passStartMs === undefined ? storedRecoveryMs : -Infinity)
+    const passAgeMs = nowMs - (this.#passStartMs ?? -Infinity)
+    if (nowMs - recoveryMs <= deleteRetentionMs) return undefined
+    if (passAgeMs <= Math.max(deleteRetentionMs, FIRST_PASS_MS_MIN)) return undefined
+    return this.#nextRemedy
+  }
+
+  /** A pass that is too slow would be too slow again, so the log is copied again only once until it has caught up. */
+  appliedRemedy(remedy: 'copy-again' | 'report'): void {
+    this.#nextRemedy = remedy === 'copy-again' ? 'report' : undefined
+    if (remedy === 'report') return
+    this.#recovery = new RecoveryPoint()
+    this.isCopiedAgain = true
+  }
+}

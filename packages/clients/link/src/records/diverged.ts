@@ -1,0 +1,128 @@
+import { checked, DECOMPRESSED_BYTES_MAX, KafkaError, Producer, retry } from '@gregor/client'
+import {
+  batchesOf,
+  type BatchHeader,
+  CompressionCodec,
+  compressionOf,
+  ControlRecordType,
+  controlRecordTypeOf,
+  ErrorCode,
+  isControl,
+  isTransactional,
+  prepareZstd,
+  recordsOf
+} from '@gregor/protocol'
+import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
+import { DIVERGED_SUFFIX } from '../state/select-topics.ts'
+import type { CopyContext } from './copy-context.ts'
+import type { MirrorPartition } from './mirror-partition.ts'
+import { readOwnLog } from './own-log.ts'
+
+interface Range {
+  readonly from: number
+  readonly to: number
+}
+
+const TOPIC_NAME_LENGTH_MAX = 249
+const READ_BYTES = 1 << 20
+const INT64_MAX_TEXT = '9223372036854775807'
+
+/** Whatever the cluster's defaults are, the topic must accept every record unchanged and keep it. */
+const configs = Object.entries({
+  'cleanup.policy': 'delete',
+  'retention.ms': '-1',
+  'retention.bytes': '-1',
+  'max.message.bytes': '2147483647',
+  'message.timestamp.type': 'CreateTime',
+  'message.timestamp.before.max.ms': INT64_MAX_TEXT,
+  'message.timestamp.after.max.ms': INT64_MAX_TEXT
+}).map(([name, value]) => ({ name, value }))
+
+export const divergedTopicOf = (topic: string): string =>
+  topic.slice(0, TOPIC_NAME_LENGTH_MAX - DIVERGED_SUFFIX.length) + DIVERGED_SUFFIX
+
+/**
+ * Writes the records of a range to the partition's `.diverged` topic, and returns their number once they are committed.
+ * Records of aborted transactions are left out. Those of open transactions are saved, because their producer may have
+ * committed them in other partitions.
+ */
+export async function saveDiverged(
+  context: CopyContext,
+  mirror: MirrorPartition,
+  range: Range,
+  isCurrent: () => boolean
+): Promise<number> {
+  const { local } = context.ports
+  const batches = () => ownBatches(context, mirror, range, isCurrent)
+  const abortedBatches = await findAbortedBatches(batches())
+  const topic = divergedTopicOf(mirror.topic)
+  const producer = new Producer(local, { signal: local.stopping })
+  const partitionHeader = { key: 'gregor.partition', value: Buffer.from(String(mirror.partition)) }
+  let saved = 0
+  for await (const [batch, bytes] of batches()) {
+    if (isControl(batch.attributes) || abortedBatches.has(batch.baseOffset)) continue
+    for (const record of recordsIn(batch, bytes)) {
+      if (record.offset < range.from) continue
+      if (saved++ === 0) await createTopic(context, mirror, topic)
+      const offsetHeader = { key: 'gregor.offset', value: Buffer.from(String(record.offset)) }
+      producer.append(topic, 0, { ...record, headers: [...record.headers, partitionHeader, offsetHeader] })
+    }
+    await producer.ready()
+  }
+  await producer.flush()
+  return saved
+}
+
+const recordsIn = ({ position }: BatchHeader, bytes: Buffer) =>
+  recordsOf(bytes, { at: position, decompressedBytesMax: DECOMPRESSED_BYTES_MAX })
+
+/** Returns their base offsets. The log's index of aborted transactions cannot be read beyond an open transaction. */
+async function findAbortedBatches(batches: AsyncIterable<[BatchHeader, Buffer]>): Promise<Set<number>> {
+  const open = new Map<number, number[]>()
+  const aborted = new Set<number>()
+  for await (const [batch, bytes] of batches) {
+    if (!isTransactional(batch.attributes)) continue
+    const offsets = open.get(batch.producerId) ?? []
+    if (isControl(batch.attributes)) {
+      const [marker] = recordsIn(batch, bytes)
+      if (controlRecordTypeOf(marker?.key ?? null) === ControlRecordType.ABORT)
+        for (const offset of offsets) aborted.add(offset)
+      open.delete(batch.producerId)
+    } else {
+      offsets.push(batch.baseOffset)
+      open.set(batch.producerId, offsets)
+    }
+  }
+  return aborted
+}
+
+async function* ownBatches(
+  context: CopyContext,
+  mirror: MirrorPartition,
+  { from, to }: Range,
+  isCurrent: () => boolean
+): AsyncGenerator<[BatchHeader, Buffer]> {
+  for (let offset = from; offset < to;) {
+    const read = await readOwnLog(context, mirror, offset, READ_BYTES)
+    if (!isCurrent()) throw new KafkaError('the partition has changed its state')
+    if (!read.ok) throw new KafkaError(read.error.message)
+    if (read.value.length === 0) throw new KafkaError(`offset ${offset} is not committed`)
+    for (const batch of batchesOf(read.value)) {
+      if (compressionOf(batch.attributes) === CompressionCodec.ZSTD) await prepareZstd()
+      yield [batch, read.value]
+      offset = batch.lastOffset + 1
+    }
+  }
+}
+
+/** The topic will have the only copy of its records, so it gets the mirror's replication factor. The default is 1. */
+function createTopic({ ports: { local, image } }: CopyContext, mirror: MirrorPartition, name: string): Promise<void> {
+  const { partitions } = image.topics.get(mirror.topicId)!
+  const replicationFactor = partitions.reduce((least, { replicas }) => Math.min(least, replicas.length), Infinity)
+  const topics = [{ name, numPartitions: 1, replicationFactor, assignments: [], configs }]
+  return retry(local, async () => {
+    const [result] = (await local.cluster.request(CreateTopicsApi, { topics, timeoutMs: 10_000 })).topics
+    if (result!.errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS)
+      checked(result!.errorCode, `topic ${name}`, result!.errorMessage)
+  })
+}

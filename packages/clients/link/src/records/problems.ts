@@ -1,0 +1,104 @@
+import { sizeText } from '@gregor/base'
+import { durationText, plural } from '@gregor/base/format'
+import { partitionText, type TopicPartition } from '@gregor/client'
+import type { LinkProblem } from '@gregor/metadata'
+
+/** The part of a mirror partition that messages name. */
+interface Subject extends TopicPartition {
+  readonly linkName: string
+}
+
+const copyFromScratch = ({ linkName, topic }: Subject): string =>
+  `To copy the topic from its start, run \`gregor link failover ${linkName} ${topic}\`, save the records that you need, and delete the topic here.`
+
+export const logDiffers = (subject: Subject): LinkProblem => ({
+  code: 'source-log-differs',
+  message: `the source's log of ${partitionText(subject)} is not the one that was copied, although the topic id is the same`,
+  nextStep: `Check whether the source was restored from a backup. ${copyFromScratch(subject)}`
+})
+
+export const oldFormat = (subject: Subject, offset: number, usableOffset: number): LinkProblem => ({
+  code: 'source-old-format',
+  message: `${partitionText(subject)} has records in the format from before Kafka 0.11 at offset ${offset}; copying could begin at offset ${usableOffset}`,
+  nextStep: `At the source, set message.format.version to 0.11 or later, and delete the records below offset ${usableOffset} with kafka-delete-records.sh or wait until they expire. Copying then continues.`
+})
+
+export const noSourceLeader = (subject: Subject): LinkProblem => ({
+  code: 'source-no-leader',
+  message: `${partitionText(subject)} has no leader at the source`,
+  nextStep: "Start the source's brokers that have this partition. The link keeps trying."
+})
+
+export const notWritable = (subject: Subject): LinkProblem => ({
+  code: 'mirror-not-writable',
+  message: `${partitionText(subject)} cannot commit records in this cluster: too few replicas are in sync, or its disk is full`,
+  nextStep: `Run \`gregor why ${partitionText(subject)}\`. Copying continues once the cause is fixed.`
+})
+
+export const localFailure = (what: string, reason: string): LinkProblem => ({
+  code: 'mirror-failed',
+  message: `${what}: ${reason}`,
+  nextStep: 'Run `gregor doctor` for this cluster. The link keeps trying.'
+})
+
+export const batchRejected = (subject: Subject, offset: number, reason: string): LinkProblem => ({
+  code: 'source-batch-rejected',
+  message: `the batches of ${partitionText(subject)} from offset ${offset} cannot be appended: ${reason}`,
+  nextStep:
+    'Check the log at the source with kafka-dump-log.sh. If it is damaged, move the leadership to another replica. The link keeps trying.'
+})
+
+export const redirected = (subject: Subject): LinkProblem => ({
+  code: 'source-redirects-reads',
+  message: `the source's leader of ${partitionText(subject)} refers the link to a follower, but a link reads only from leaders`,
+  nextStep: "Make the source's replica.selector.class choose the leader for clients without a rack."
+})
+
+export const throttled = (broker: number): LinkProblem => ({
+  code: 'source-throttled',
+  message: `a quota on source broker ${broker} slows down the link`,
+  nextStep: "At the source, raise consumer_byte_rate and request_percentage for the link's user."
+})
+
+export const smallSendBuffer = (broker: number, windowBytes: number, roundTripMs: number): LinkProblem => ({
+  code: 'source-send-buffer',
+  message: `each connection to source broker ${broker} carries only about ${sizeText(Math.round(windowBytes))} in a round trip of ${Math.round(roundTripMs)} ms`,
+  nextStep:
+    "Unless the network itself is that slow, set socket.send.buffer.bytes to -1 on the source's brokers, so that the operating system sizes the buffer."
+})
+
+const offsetsText = (from: number, to: number): string =>
+  to - from === 1 ? `offset ${from}` : `offsets ${from} to ${to - 1}`
+
+export const expired = (subject: Subject, from: number, to: number): LinkProblem => ({
+  code: 'records-expired',
+  message: `the source deleted up to ${plural(to - from, 'record')} of ${partitionText(subject)} (${offsetsText(from, to)}) before the link could copy them`,
+  nextStep: "Raise the topic's retention at the source, or remove what delayed the link. Copying has continued."
+})
+
+export const diverged = (
+  subject: Subject,
+  cut: { from: number; to: number; saved: number; savedIn: string; isCopiedAgain: boolean }
+): LinkProblem => ({
+  code: 'records-diverged',
+  message: `the source does not have ${offsetsText(cut.from, cut.to)} of ${partitionText(subject)}, so they were removed from the mirror${cut.saved === 0 ? '; none of them was a record to save' : ` after saving ${plural(cut.saved, 'record')} in topic ${cut.savedIn}`}${cut.isCopiedAgain ? '; the partition is compacted, so it is copied again from its start' : ''}`,
+  nextStep:
+    cut.saved === 0
+      ? 'No action is needed. Copying has continued.'
+      : `Read the records with \`gregor consume ${cut.savedIn}\`, and write those that you need to the source. Copying has continued.`
+})
+
+const overtaken = (subject: Subject, deleteRetentionMs: number): string =>
+  `${partitionText(subject)} was behind for longer than its delete.retention.ms (${durationText(deleteRetentionMs)}), and compaction may have removed tombstones that were not yet copied`
+
+export const copiedAgain = (subject: Subject, deleteRetentionMs: number): LinkProblem => ({
+  code: 'copied-again',
+  message: `${overtaken(subject, deleteRetentionMs)}, so the partition is copied again from its start`,
+  nextStep: 'Do not fail over until the partition has caught up. Rebuild any state that was read from the mirror.'
+})
+
+export const tombstonesMissed = (subject: Subject, deleteRetentionMs: number): LinkProblem => ({
+  code: 'tombstones-missed',
+  message: `${overtaken(subject, deleteRetentionMs)}, so the mirror may still have deleted keys`,
+  nextStep: `Raise delete.retention.ms at the source. ${copyFromScratch(subject)}`
+})

@@ -1,0 +1,81 @@
+import type { TopicId } from '@gregor/base'
+import {
+  changedMirrors,
+  changesLinks,
+  isReadOnly,
+  linksOf,
+  type MetadataDelta,
+  mirrorOf,
+  mirrorsOf
+} from '@gregor/metadata'
+import type { LinkContext, RecordCopier } from '../parts.ts'
+import type { PartitionReport } from '../reports.ts'
+import { FetchMemory } from './fetch-memory.ts'
+import { LinkCopier } from './link-copier.ts'
+
+/** Keeps one `LinkCopier` for each link in the metadata. */
+export class RecordCopiers implements RecordCopier {
+  readonly #context: LinkContext
+  readonly #memory: FetchMemory
+  readonly #copiers = new Map<string, LinkCopier>()
+  #isStopped = false
+
+  constructor(context: LinkContext) {
+    this.#context = context
+    this.#memory = new FetchMemory(context.memoryBytes)
+    context.metrics.onScrape(() => {
+      for (const copier of this.#copiers.values())
+        copier.meters.collect(copier.partitions(), context.clock.monotonicMs())
+    })
+    this.#readLinks()
+  }
+
+  apply(delta: MetadataDelta): void {
+    if (this.#isStopped) return
+    if (changesLinks(delta)) this.#readLinks()
+    const changed = new Set([
+      ...changedMirrors(delta),
+      ...delta.removedTopics.map(({ id }) => id),
+      ...delta.partitions.map(({ after }) => after.topicId)
+    ])
+    for (const topicId of changed) this.#readTopic(topicId)
+  }
+
+  report(link: string): PartitionReport[] {
+    const nowMs = this.#context.clock.monotonicMs()
+    return [...(this.#copiers.get(link)?.partitions() ?? [])].flatMap((partition) => partition.report(nowMs) ?? [])
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true
+    for (const copier of this.#copiers.values()) copier.stop()
+    this.#copiers.clear()
+  }
+
+  #readLinks(): void {
+    const { image } = this.#context
+    const links = new Map(linksOf(image).map((link) => [link.name, link]))
+    for (const [name, copier] of this.#copiers) {
+      if (links.has(name)) continue
+      copier.stop()
+      this.#copiers.delete(name)
+    }
+    for (const [name, link] of links) {
+      const known = this.#copiers.get(name)
+      if (known !== undefined) known.setLink(link)
+      else {
+        this.#copiers.set(name, new LinkCopier(this.#context, this.#memory, link))
+        for (const { topicId } of mirrorsOf(image, name)) this.#readTopic(topicId)
+      }
+    }
+  }
+
+  #readTopic(topicId: TopicId): void {
+    const { image } = this.#context
+    const [topic, mirror] = [image.topics.get(topicId), mirrorOf(image, topicId)]
+    for (const [name, copier] of this.#copiers) {
+      if (topic !== undefined && isReadOnly(mirror) && mirror.link === name) copier.setTopic(topic, mirror)
+      else copier.removeTopic(topicId)
+    }
+  }
+}

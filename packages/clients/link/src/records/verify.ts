@@ -1,0 +1,190 @@
+import { logPlace, partitionText } from '@gregor/client'
+import { ErrorCode, hasWholeBatch } from '@gregor/protocol'
+import { type MirrorLog, OPEN_EPOCH_END } from '@gregor/replication'
+import { vanishedProblem } from '../state/vanished-topics.ts'
+import { failWithCode } from './apply-fetched.ts'
+import { compactionOf } from './compaction.ts'
+import type { CopyContext } from './copy-context.ts'
+import { batchAt, type BatchIdentity, type BatchMatch, compareBatches, isOldFormat } from './core/batches.ts'
+import { takeoverLimit, verdictOf } from './core/verdict.ts'
+import type { MirrorPartition, SourceLeader } from './mirror-partition.ts'
+import { readOwnLog } from './own-log.ts'
+import { logDiffers } from './problems.ts'
+import { cutDiverged, rewindEmpty, skipExpired, suspectOtherLog } from './repairs.ts'
+import type { Queried } from './source-queries.ts'
+
+/** What is known so far about one partition. */
+interface Check extends Queried {
+  readonly mirror: MirrorPartition
+  readonly log: MirrorLog
+  /** Becomes false once the partition has failed, which ends its part in the comparison. */
+  readonly isCurrent: () => boolean
+  sourceStart: number
+  epochStart: number
+  commonEnd: number
+  match: BatchMatch
+}
+
+const stillCurrent = <Item extends Pick<Check, 'isCurrent'>>(checks: readonly Item[]): Item[] =>
+  checks.filter((check) => check.isCurrent())
+
+/** Compares logs with those of their leader at the source. The number of requests does not grow with the partitions. */
+export async function verifyPartitions(
+  context: CopyContext,
+  broker: SourceLeader,
+  partitions: readonly MirrorPartition[]
+): Promise<void> {
+  const checks = partitions.flatMap((mirror): Check[] => {
+    const { log, route, topic, partition } = mirror
+    if (log === undefined || route === undefined) return []
+    const commonEnd = Math.min(
+      log.logEndOffset,
+      takeoverLimit(mirror.mirror.takeoverPoints?.[partition], log.lastEpoch)
+    )
+    const known = { sourceStart: 0, epochStart: 0, commonEnd, match: 'unknown' as const }
+    return [{ mirror, log, topic, partition, epoch: route.epoch, isCurrent: mirror.beginAttempt(), ...known }]
+  })
+  if (checks.length === 0) return
+  const comparison = new LogComparison(context, broker)
+  await Promise.all([
+    comparison.findStarts(checks),
+    comparison.findEpochStarts(checks),
+    comparison.findCommonEnds(checks)
+  ])
+  await comparison.compareLastBatches(stillCurrent(checks))
+  for (const check of checks) if (check.isCurrent()) conclude(context, broker, check)
+}
+
+function conclude(context: CopyContext, broker: SourceLeader, check: Check): void {
+  const { mirror, log, commonEnd, sourceStart } = check
+  const { hasSourceId } = mirror.mirror
+  const { logEndOffset, lastEpoch } = log
+  const verdict = verdictOf({
+    logEndOffset,
+    lastEpoch,
+    sourceEpoch: check.epoch,
+    commonEnd,
+    match: check.match,
+    hasSourceId
+  })
+  if (verdict === 'other-log') {
+    const recreated = vanishedProblem(mirror.linkName, mirror.topic, 'recreated')
+    return suspectOtherLog(context, mirror, hasSourceId ? logDiffers(mirror) : recreated)
+  }
+  mirror.suspicion.clear()
+  if (verdict === 'diverged') return cutDiverged(context, mirror, commonEnd)
+  const isLogEmpty = log.logStartOffset === logEndOffset
+  // An empty log has no epoch that shows whether its offsets are from before the takeover.
+  const takenOver = Math.max(mirror.mirror.takeoverPoints?.[mirror.partition]?.offset ?? Infinity, sourceStart)
+  if (isLogEmpty && takenOver < logEndOffset && !context.link.keepsRecords)
+    return rewindEmpty(context, mirror, takenOver)
+  const { copy } = mirror
+  // An archive continues at the source's log start, without moving its own log there.
+  const nextOffset =
+    copy.nextOffset > logEndOffset ? Math.max(logEndOffset, Math.min(copy.nextOffset, sourceStart)) : logEndOffset
+  if (sourceStart > nextOffset) return skipExpired(context, mirror, nextOffset, sourceStart)
+  copy.resume({ nextOffset, epochStartOffset: check.epochStart, isLogEmpty }, context.ports.clock.monotonicMs())
+  mirror.isVerified = mirror.hasStarted = true
+  mirror.moved()
+  broker.attach(mirror)
+}
+
+class LogComparison {
+  readonly #context: CopyContext
+  readonly #broker: SourceLeader
+
+  constructor(context: CopyContext, broker: SourceLeader) {
+    this.#context = context
+    this.#broker = broker
+  }
+
+  async findStarts(checks: readonly Check[]): Promise<void> {
+    const starts = await this.#broker.queries.offsets(checks, logPlace.earliest)
+    for (const check of checks) check.sourceStart = this.#resultOf(check, starts)?.offset ?? 0
+  }
+
+  async findEpochStarts(checks: readonly Check[]): Promise<void> {
+    const elected = checks.filter(({ epoch }) => epoch > 0)
+    const ends = await this.#broker.queries.epochEnds(
+      elected.map((check) => ({ ...check, askedEpoch: check.epoch - 1 }))
+    )
+    for (const check of elected) {
+      const endOffset = this.#resultOf(check, ends)?.endOffset ?? 0
+      // A source that is itself a mirror has no batches of its own epoch.
+      check.epochStart = endOffset === OPEN_EPOCH_END ? 0 : endOffset
+    }
+  }
+
+  /**
+   * Looks for the last epoch that both logs have (KIP-279). The source returns offsets of its log and not its high
+   * watermark, so a new leader whose high watermark lags does not look truncated.
+   */
+  async findCommonEnds(checks: readonly Check[]): Promise<void> {
+    let open = checks
+      .filter(({ epoch, log }) => epoch >= 0 && log.logEndOffset > 0)
+      .map((check) => ({ ...check, check, askedEpoch: check.log.lastEpoch < 0 ? check.epoch : check.log.lastEpoch }))
+    while (open.length > 0) {
+      const ends = await this.#broker.queries.epochEnds(open)
+      open = open.flatMap((item) => {
+        const { check, askedEpoch } = item
+        const end = this.#resultOf(check, ends)
+        if (end === undefined || end.endOffset < 0) return []
+        check.commonEnd = Math.min(check.commonEnd, end.endOffset)
+        if (end.leaderEpoch >= askedEpoch || end.leaderEpoch < 0 || check.log.lastEpoch < 0) return []
+        const own = check.log.endOfEpoch(end.leaderEpoch)
+        check.commonEnd = Math.min(check.commonEnd, own.endOffset)
+        return own.epoch >= 0 && own.epoch < end.leaderEpoch ? [{ ...item, askedEpoch: own.epoch }] : []
+      })
+    }
+  }
+
+  async compareLastBatches(checks: readonly Check[]): Promise<void> {
+    let open: (Check & { check: Check; own: BatchIdentity; offset: number; maxBytes: number })[] = []
+    for (const check of checks) {
+      const own = await this.#lastCommonBatch(check)
+      if (own !== undefined) open.push({ ...check, check, own, offset: check.commonEnd - 1, maxBytes: own.sizeBytes })
+    }
+    while ((open = stillCurrent(open)).length > 0) {
+      const fetched = await this.#broker.queries.read(open)
+      const left = open.filter(({ check, own, offset }) => {
+        const data = fetched.get(partitionText(check))
+        if (data === undefined) return true
+        // The log start may have moved in the meantime, so this verdict counts only if it is repeated.
+        if (data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE && !check.mirror.mirror.hasSourceId)
+          check.match = 'different'
+        else if (this.#resultOf(check, fetched) === undefined) return false
+        else if (data.records === null || !(hasWholeBatch(data.records, 0) || isOldFormat(data.records))) return true
+        else check.match = compareBatches(own, batchAt(data.records, offset))
+        return false
+      })
+      // The source's high watermark has not yet reached these batches.
+      if (left.length === open.length)
+        for (const { check } of stillCurrent(left))
+          failWithCode(this.#context, check.mirror, ErrorCode.OFFSET_NOT_AVAILABLE)
+      open = left
+    }
+  }
+
+  async #lastCommonBatch(check: Check): Promise<BatchIdentity | undefined> {
+    const { mirror, log, commonEnd, sourceStart } = check
+    if (!check.isCurrent() || commonEnd <= Math.max(log.logStartOffset, sourceStart)) return undefined
+    // Brokers differ in how compaction rewrites a batch, and the topic id already identifies the topic.
+    if (mirror.mirror.hasSourceId && compactionOf(this.#context, log) !== undefined) return undefined
+    const read = await readOwnLog(this.#context, mirror, commonEnd - 1, 1)
+    if (read.ok) return batchAt(read.value, commonEnd - 1)
+    if (check.isCurrent()) mirror.fail(read.error, { isTransient: true })
+    return undefined
+  }
+
+  /** Fails the partition if the response has an error for it, or omits it. */
+  #resultOf<Result extends { errorCode: number }>(
+    check: Check,
+    results: ReadonlyMap<string, Result>
+  ): Result | undefined {
+    if (!check.isCurrent()) return undefined
+    const result = results.get(partitionText(check))
+    if (result?.errorCode === ErrorCode.NONE) return result
+    failWithCode(this.#context, check.mirror, result?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR)
+    return undefined
+  }
+}

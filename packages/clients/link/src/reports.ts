@@ -1,0 +1,56 @@
+import type { TopicId } from '@gregor/base'
+import type { LinkProblem, MirrorState } from '@gregor/metadata'
+
+/** The state of one read-only mirror partition, as reported by its leader. */
+export interface PartitionReport {
+  readonly topicId: TopicId
+  readonly topic: string
+  readonly partition: number
+  /** The state that the leader has applied. After it has reported `closing`, the leader appends nothing. */
+  readonly state: MirrorState
+  /** The next offset to fetch. This exceeds the log end offset if the source's log ends with a gap. */
+  readonly endOffset: number
+  /** The log end offset, if it is below `endOffset`. */
+  readonly gapOffset?: number | undefined
+  /** Every record of the source below this offset is committed here. At most `endOffset`. */
+  readonly committedOffset: number
+  /** Like `committedOffset`, but not beyond the start of an open transaction. */
+  readonly stableOffset: number
+  /** The leader epoch of the last batch, or -1 if there is none. */
+  readonly sourceEpoch: number
+  /** False until the leader has compared its log with the source's, after a change of leader on either side. */
+  readonly isVerified: boolean
+  /** The source's high watermark in the latest fetch, if there was one. */
+  readonly sourceEndOffset?: number | undefined
+  /** The age of the newest fetch whose high watermark is committed here. Undefined if no such fetch is known. */
+  readonly recoveryPointMs?: number | undefined
+  /**
+   * The forwarded writes that the source has not responded to. Once the leader has reported `promoting` with none, it
+   * forwards no more. A promotion must read the source's ends after that report.
+   */
+  readonly forwardsInFlight?: number | undefined
+  /** True if this leader has not reached the source, and `recoveryPointMs` is an upper bound from the metadata. */
+  readonly isRecoveryPointStored?: boolean | undefined
+  /** The time since the leader skipped records that the source had purged from a repartition topic of Kafka Streams. */
+  readonly skippedPurgedAgeMs?: number | undefined
+  readonly openTransactions: readonly {
+    readonly producerId: string
+    readonly producerEpoch: number
+    readonly firstOffset: number
+  }[]
+  readonly problem?: LinkProblem | undefined
+}
+
+/** The state of everything that a link copies except records, as reported by the broker that manages links. */
+export interface SyncReport {
+  /** The time since the source last responded, or undefined if it has not responded to this broker. */
+  readonly contactAgeMs?: number | undefined
+  /** The age of the group offsets that were last applied. */
+  readonly offsetsAgeMs?: number | undefined
+  readonly copiedGroups: number
+  /** Groups that are left alone because they have had members in this cluster. */
+  readonly localGroups: readonly string[]
+  /** Users that have copied ACLs or credentials at the source, but no credentials here. */
+  readonly missingUsers: readonly string[]
+  readonly problems: readonly (LinkProblem & { readonly topic?: string | undefined })[]
+}

@@ -1,0 +1,115 @@
+import { checked, type Cluster, unlessFailed } from '@gregor/client'
+import {
+  type Acl,
+  AclOperation,
+  AclPatternType,
+  AclPermission,
+  AclResourceType,
+  aclText,
+  anonymousPrincipal,
+  isReadOnly,
+  type Link,
+  linkOf,
+  type MetadataImage,
+  type Mirror,
+  mirrorOf,
+  ownedAclsOf,
+  principalParts,
+  scramMechanismsOf,
+  wildcard
+} from '@gregor/metadata'
+import { ErrorCode } from '@gregor/protocol'
+import { DescribeAclsApi } from '@gregor/protocol/messages/describe-acls'
+import { DescribeUserScramCredentialsApi } from '@gregor/protocol/messages/describe-user-scram-credentials'
+import type { LinkPorts } from '../ports.ts'
+import { type LocalState, selectAcls } from './acl-selection.ts'
+import { locally, type Problem, type Round, type Task } from './task.ts'
+
+const notEnforced: Problem = {
+  code: 'acls-not-enforced',
+  message: "The source's ACLs have no effect here, because this cluster has no authorizer.",
+  nextStep: 'Set authorizer.class.name on every broker before clients move to this cluster.'
+}
+
+/** Copies ACLs, and finds the users that cannot log in here. Passwords cannot be read from the source. */
+export class AclCopier implements Task {
+  readonly intervalMs = 2000
+  readonly #ports: LinkPorts
+  #sourceUsers: readonly string[] = []
+
+  constructor(ports: LinkPorts) {
+    this.#ports = ports
+  }
+
+  isNeeded = (link: Link): boolean => link.state === 'running' && link.copiesAcls
+
+  missingUsers(): string[] {
+    return this.#sourceUsers.filter((user) => scramMechanismsOf(this.#ports.image, user).length === 0)
+  }
+
+  async run({ link, source }: Round): Promise<readonly Problem[]> {
+    const { image, local } = this.#ports
+    const found = await describeAcls(source.cluster, null)
+    // A promotion may have added or removed a fence while the ACLs were being read.
+    const fencedTopics = [link, linkOf(image, link.name)].flatMap((version) => version?.fencedTopics ?? [])
+    const { acls, problems } = selectAcls({ ...link, fencedTopics }, found ?? [], localState(image, link))
+    // If the source's authorizer has been turned off, the ACLs that were copied stay in force.
+    if (found !== undefined) await this.#store(link, acls)
+    const named = acls
+      .filter(({ permission, principal }) => permission === AclPermission.allow && principal !== anonymousPrincipal)
+      .map(({ principal }) => principalParts(principal).name)
+    const users = new Set([...named, ...(await scramUsersAt(source.cluster))])
+    this.#sourceUsers = [...users].filter((user) => user !== wildcard).sort()
+    if (acls.length === 0) return problems
+    const isEnforced = (await locally('read its ACLs', describeAcls(local.cluster, anonymousPrincipal))) !== undefined
+    return isEnforced ? problems : [...problems, notEnforced]
+  }
+
+  async #store(link: Link, acls: readonly Acl[]): Promise<void> {
+    const { image, change } = this.#ports
+    const wanted = new Set(acls.map(aclText))
+    const isCurrent =
+      [...wanted].every((text) => image.acls.has(text)) &&
+      ownedAclsOf(image, link.name).every((text) => wanted.has(text))
+    if (!isCurrent) await locally("store the source's ACLs", change({ kind: 'copy-acls', link: link.name, acls }))
+  }
+}
+
+function localState(image: MetadataImage, link: Link): LocalState {
+  const kindOf = (mirror: Mirror | undefined) =>
+    mirror?.link !== link.name ? 'other' : isReadOnly(mirror) ? 'mirror' : 'writable'
+  return {
+    topics: new Map(Array.from(image.topics.values(), ({ name, id }) => [name, kindOf(mirrorOf(image, id))])),
+    owned: ownedAclsOf(image, link.name).map((text) => image.acls.get(text)!)
+  }
+}
+
+/** Returns undefined if the cluster has no authorizer. */
+async function describeAcls(cluster: Cluster, principalFilter: string | null): Promise<Acl[] | undefined> {
+  const broker = await cluster.any()
+  if (!broker.served.has(DescribeAclsApi.key)) return undefined
+  const { errorCode, errorMessage, resources } = await broker.request(DescribeAclsApi, {
+    resourceTypeFilter: AclResourceType.any,
+    resourceNameFilter: null,
+    patternTypeFilter: AclPatternType.any,
+    principalFilter,
+    hostFilter: null,
+    operation: AclOperation.any,
+    permissionType: AclPermission.any
+  })
+  if (errorCode === ErrorCode.SECURITY_DISABLED) return undefined
+  checked(
+    errorCode,
+    'the ACLs cannot be read',
+    errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED ? null : errorMessage
+  )
+  return resources.flatMap(({ acls, ...resource }) =>
+    acls.map(({ permissionType: permission, ...entry }) => ({ ...resource, ...entry, permission }))
+  )
+}
+
+/** A source before Kafka 2.7 cannot list its users (KIP-554), and a hosted source may refuse to. */
+async function scramUsersAt(cluster: Cluster): Promise<string[]> {
+  const response = await unlessFailed(cluster.request(DescribeUserScramCredentialsApi, { users: null }))
+  return response?.results.filter(({ errorCode }) => errorCode === ErrorCode.NONE).map(({ user }) => user) ?? []
+}

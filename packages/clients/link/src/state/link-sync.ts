@@ -1,0 +1,90 @@
+import { type Link, linkOf } from '@gregor/metadata'
+import { linkMetrics } from '../metric-table.ts'
+import type { LinkContext } from '../parts.ts'
+import type { SyncReport } from '../reports.ts'
+import { AclCopier } from './acl-copier.ts'
+import { FailoverWatch } from './failover-watch.ts'
+import { OffsetCopier } from './offsets/offset-copier.ts'
+import { SchemaCopier } from './schema-copier.ts'
+import { TaskRunner } from './task-runner.ts'
+import { TopicCopier } from './topic-copier.ts'
+
+/** Runs all tasks of one link. */
+export class LinkSync {
+  readonly #context: LinkContext
+  readonly #link: string
+  readonly #startMs: number
+  readonly #acls: AclCopier
+  readonly #offsets: OffsetCopier
+  readonly #watch: FailoverWatch
+  readonly #runners: Readonly<Record<'topics' | 'acls' | 'schemas' | 'offsets' | 'watch', TaskRunner>>
+
+  constructor(context: LinkContext, link: string) {
+    this.#context = context
+    this.#link = link
+    this.#startMs = context.clock.monotonicMs()
+    const topics = new TopicCopier(context)
+    this.#acls = new AclCopier(context)
+    this.#offsets = new OffsetCopier(context, topics.isRejected)
+    this.#watch = new FailoverWatch(context)
+    this.#runners = {
+      topics: new TaskRunner(context, link, topics),
+      acls: new TaskRunner(context, link, this.#acls),
+      schemas: new TaskRunner(context, link, new SchemaCopier(context)),
+      offsets: new TaskRunner(context, link, this.#offsets),
+      watch: new TaskRunner(context, link, this.#watch)
+    }
+  }
+
+  report(): SyncReport {
+    const runners = Object.values(this.#runners)
+    const contactMs = Math.max(...runners.map((runner) => runner.contactMs ?? -Infinity))
+    // All tasks fail in the same way if the source is unreachable, although their messages may name different brokers.
+    const problems = runners
+      .flatMap((runner) => runner.problems)
+      .map(
+        (problem) =>
+          [
+            problem.topic === undefined && problem.code.startsWith('source-') ? problem.nextStep : problem,
+            problem
+          ] as const
+      )
+    return {
+      contactAgeMs: contactMs === -Infinity ? undefined : this.#context.clock.monotonicMs() - contactMs,
+      ...this.#offsets.report(),
+      missingUsers: this.#acls.missingUsers(),
+      problems: [...new Map(problems).values()]
+    }
+  }
+
+  async copyNow(link: Link, topics: ReadonlySet<string>): Promise<void> {
+    const { topics: first, acls, schemas, offsets } = this.#runners
+    // Offsets can refer to new partitions.
+    await Promise.all([
+      first.runFinal(link, topics).then(() => offsets.runFinal(link, topics)),
+      acls.runFinal(link, topics),
+      schemas.runFinal(link, topics)
+    ])
+  }
+
+  onTopicsRemoved = (topics: ReadonlySet<string>): void => this.#offsets.forget(topics)
+
+  measure(): void {
+    const { metrics, image, clock } = this.#context
+    const labels = { link: this.#link }
+    // If no offsets have been applied since this broker took over, they are at least that old.
+    const { problems, offsetsAgeMs = clock.monotonicMs() - this.#startMs } = this.report()
+    metrics.gauge(linkMetrics.problems, labels).set(problems.length)
+    metrics.gauge(linkMetrics.sourceWrites, labels).set(this.#watch.writtenPartitions)
+    const link = linkOf(image, this.#link)
+    if (link === undefined || link.state === 'ended' || link.groups.length === 0)
+      metrics.remove(linkMetrics.offsetsAge, labels)
+    else metrics.gauge(linkMetrics.offsetsAge, labels).set(offsetsAgeMs / 1000)
+  }
+
+  stop(): void {
+    for (const runner of Object.values(this.#runners)) runner.stop()
+    for (const metric of [linkMetrics.problems, linkMetrics.offsetsAge, linkMetrics.sourceWrites])
+      this.#context.metrics.remove(metric, { link: this.#link })
+  }
+}

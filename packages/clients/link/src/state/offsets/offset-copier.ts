@@ -1,0 +1,157 @@
+import { type KafkaError, partitionText, retry } from '@gregor/client'
+import type { Link } from '@gregor/metadata'
+import type { LinkContext } from '../../parts.ts'
+import type { SyncReport } from '../../reports.ts'
+import { sourceProblem } from '../../source.ts'
+import { nameMatcher, selectTopics, topicMatcher } from '../select-topics.ts'
+import { locally, mirrorTopics, type Problem, ProblemError, type Round, type Task } from '../task.ts'
+import { OffsetWriter } from './offset-writer.ts'
+import { type GroupOffsets, readOffsets } from './read-offsets.ts'
+import { applicableOffsets, type Progress, type Reading, whatDelays, withReading } from './readings.ts'
+import { readTopicStates } from './source-ends.ts'
+
+/** Under load, the records of a reading arrive just after it. One more look then saves a whole interval. */
+const SECOND_LOOK_MS = 250
+/** Shorter delays and failures are normal, for example while a transaction is open or a coordinator moves. */
+const DELAY_REPORTED_MS = 30_000
+const FAILURE_REPORTED_MS = 5000
+
+/** Copies the offsets of groups, once the records that they refer to have arrived. */
+export class OffsetCopier implements Task {
+  readonly intervalMs = 1000
+  readonly #context: LinkContext
+  readonly #cannotBeMirrored: (topic: string) => boolean
+  readonly #writer: OffsetWriter
+  #waiting: readonly Reading[] = []
+  #latest: ReadonlyMap<string, GroupOffsets> = new Map()
+  /** The readings that lack some groups do not count towards the age of the offsets. */
+  readonly #incomplete = new WeakSet<Reading>()
+  #appliedMs: number | undefined
+  #failingSinceMs: number | undefined
+
+  constructor(context: LinkContext, cannotBeMirrored: (topic: string) => boolean) {
+    this.#context = context
+    this.#cannotBeMirrored = cannotBeMirrored
+    this.#writer = new OffsetWriter(context)
+  }
+
+  isNeeded = (link: Link): boolean => link.state === 'running' && link.groups.length > 0
+
+  forget = (topics: ReadonlySet<string>): void => this.#writer.forget(topics)
+
+  report(): Pick<SyncReport, 'offsetsAgeMs' | 'copiedGroups' | 'localGroups'> {
+    const groups = [...this.#latest.values()]
+    return {
+      offsetsAgeMs: this.#appliedMs === undefined ? undefined : this.#context.clock.monotonicMs() - this.#appliedMs,
+      copiedGroups: groups.filter(this.#writer.isCopied).length,
+      localGroups: groups.flatMap((found) => (this.#writer.isLocal(found) ? [found.group] : [])).sort()
+    }
+  }
+
+  async run(round: Round): Promise<Problem[]> {
+    if (round.finalTopics !== undefined) return this.#finish(round)
+    const nowMs = this.#context.clock.monotonicMs()
+    const failingSinceMs = this.#failingSinceMs ?? nowMs
+    const isReported = (error: KafkaError): boolean => !error.retriable || nowMs - failingSinceMs >= FAILURE_REPORTED_MS
+    // Readings that are waiting are applied even if the source has just become unreachable.
+    const [read] = await Promise.allSettled([this.#read(round)])
+    let failure = read.status === 'fulfilled' ? read.value : undefined
+    let delay: string | undefined
+    try {
+      delay = await this.#applyNewest(round)
+      if (delay !== undefined) {
+        await round.source.pause(SECOND_LOOK_MS)
+        delay = await this.#applyNewest(round)
+      }
+    } catch (error) {
+      if (!(error instanceof ProblemError)) throw error
+      failure = error
+    }
+    if (read.status === 'rejected') throw read.reason
+    this.#failingSinceMs = failure && failingSinceMs
+    const problems: Problem[] = []
+    if (failure !== undefined && isReported(failure))
+      problems.push(failure instanceof ProblemError ? failure.problem : sourceProblem(failure, round.link))
+    if (delay !== undefined && nowMs - this.#waiting[0]!.atMs >= DELAY_REPORTED_MS) problems.push(delayProblem(delay))
+    return problems
+  }
+
+  async #finish(round: Round): Promise<Problem[]> {
+    await retry(round.source, async () => {
+      const failure = await this.#read(round)
+      if (failure !== undefined) throw failure
+    })
+    await retry(round.source, async () => {
+      const delay = await this.#applyNewest(round)
+      if (delay !== undefined) throw new ProblemError(delayProblem(delay), { retriable: true })
+    })
+    return []
+  }
+
+  /** Adds a reading to the queue, unless nothing has changed. Returns the first failure if some groups are missing. */
+  async #read({ link, source, finalTopics }: Round): Promise<KafkaError | undefined> {
+    const { clock, image } = this.#context
+    const atMs = clock.monotonicMs()
+    const mirrors = mirrorTopics(image, link.name)
+    const isSelected = topicMatcher(link)
+    const { groups, failures } = await readOffsets(source.cluster, {
+      isGroupWanted: nameMatcher(link.groups),
+      isTopicWanted: (topic) =>
+        finalTopics?.has(topic) ?? (mirrors.has(topic) || (this.#isAwaited(topic) && isSelected(topic))),
+      requiresStable: finalTopics !== undefined
+    })
+    await locally('list its groups', this.#writer.survey(link, mirrors, groups))
+    if (finalTopics === undefined) this.#latest = groups
+    const isComplete = failures.length === 0 && finalTopics === undefined
+    if ([...groups.values()].some((group) => this.#writer.dueOf(group).length > 0)) {
+      const topics = await readTopicStates(source.cluster, (all) => [
+        ...all.filter(({ name }) => mirrors.has(name!)),
+        ...selectTopics(link, all).filter(({ name }) => !mirrors.has(name))
+      ])
+      const reading = { atMs, groups, topics }
+      if (!isComplete) this.#incomplete.add(reading)
+      this.#waiting = withReading(this.#waiting, reading)
+    } else if (failures.length === 0) {
+      // This cluster already has the newest offsets, so an older reading would only move them back.
+      this.#waiting = []
+      if (isComplete) this.#appliedMs = atMs
+    }
+    return failures.find(({ retriable }) => !retriable) ?? failures[0]
+  }
+
+  /** Applies the newest reading whose records have arrived. Returns what delays the next one, if any is left. */
+  async #applyNewest({ link, source }: Round): Promise<string | undefined> {
+    if (this.#waiting.length === 0) return undefined
+    const reports = await this.#context.partitionReports(link.name)
+    const progress: Progress = {
+      atMs: this.#context.clock.monotonicMs(),
+      mirrors: mirrorTopics(this.#context.image, link.name),
+      reports: new Map(reports.map((report) => [partitionText(report), report])),
+      isAwaited: this.#isAwaited
+    }
+    const index = this.#waiting.findLastIndex((reading) => whatDelays(reading, progress) === undefined)
+    const reading = this.#waiting[index]
+    if (reading !== undefined) {
+      const groups = Array.from(reading.groups.values(), (found) => ({
+        ...found,
+        offsets: applicableOffsets(reading, found, progress)
+      }))
+      // If the write fails, only this reading or a newer one may follow it.
+      this.#waiting = this.#waiting.slice(index)
+      await locally('store the offsets of groups', this.#writer.write(groups, source.stopping))
+      this.#waiting = this.#waiting.slice(1)
+      if (!this.#incomplete.has(reading)) this.#appliedMs = reading.atMs
+    }
+    return this.#waiting[0] && whatDelays(this.#waiting[0], progress)
+  }
+
+  readonly #isAwaited = (topic: string): boolean =>
+    this.#context.image.topicByName(topic) === undefined && !this.#cannotBeMirrored(topic)
+}
+
+const delayProblem = (delay: string): Problem => ({
+  code: 'offsets-delayed',
+  message: `The offsets of groups cannot be applied yet, because ${delay}.`,
+  nextStep:
+    'Offsets wait for the records of all running mirrors. Wait, or pause that topic. A job that writes to a paused topic may skip input after a failover.'
+})

@@ -1,0 +1,144 @@
+import { type Connection, KafkaError, partitionText } from '@gregor/client'
+import { defaultBrokerConfig } from '@gregor/config'
+import { isReadOnly, type Link, type LinkChange, mirrorOf } from '@gregor/metadata'
+import type { ListedGroup } from '@gregor/protocol/messages/list-groups'
+import type { LinkPorts } from '../../ports.ts'
+import { readBrokerSettings } from '../local-config.ts'
+import { type MirrorTopic } from '../task.ts'
+import { atCoordinators, commitAsLink, listLocalGroups } from './local-groups.ts'
+import type { GroupOffsets } from './read-offsets.ts'
+import { ShareGroupOwner } from './share-group-owner.ts'
+
+type Offset = GroupOffsets['offsets'][number]
+type RaisedEpoch = (LinkChange & { readonly kind: 'raise-epochs' })['partitions'][number]
+
+const RETENTION = 'offsets.retention.minutes'
+/** An unchanged offset is committed again after this fraction of its retention time. */
+const REFRESH_FRACTION = 1 / 4
+
+/** Stores the source's offsets in this cluster's groups, except in those that have had members here. */
+export class OffsetWriter {
+  readonly #ports: LinkPorts
+  readonly #shareGroups: ShareGroupOwner
+  /** What was last stored, by group and then by `partitionText`. */
+  readonly #stored = new Map<string, Map<string, Offset & { readonly atMs: number }>>()
+  /** The groups whose coordinator has rejected the link's commit. */
+  readonly #rejected = new Set<string>()
+  #listed: ReadonlyMap<string, ListedGroup> = new Map()
+  #adoptedAtMs: number | undefined
+  #refreshMs: number | undefined
+  #link = ''
+
+  constructor(ports: LinkPorts) {
+    this.#ports = ports
+    this.#shareGroups = new ShareGroupOwner(ports)
+  }
+
+  /** Looks at this cluster's groups. Call this at the start of each round. */
+  async survey(
+    link: Link,
+    mirrors: ReadonlyMap<string, MirrorTopic>,
+    sourceGroups: ReadonlyMap<string, GroupOffsets>
+  ): Promise<void> {
+    this.#link = link.name
+    if (this.#refreshMs === undefined) {
+      const minutes = (await readBrokerSettings(this.#ports)).get(RETENTION) ?? defaultBrokerConfig[RETENTION]
+      this.#refreshMs = Number(minutes) * 60_000 * REFRESH_FRACTION
+    }
+    const adoptedAtMs = [...mirrors.values()].reduce((most, { mirror }) => Math.max(most, mirror.adoptedAtMs ?? 0), 0)
+    if (adoptedAtMs !== (this.#adoptedAtMs ?? 0)) {
+      // The groups have committed their own offsets since this link last copied in the same direction.
+      this.#rejected.clear()
+      this.#stored.clear()
+    }
+    this.#adoptedAtMs = adoptedAtMs === 0 ? undefined : adoptedAtMs
+    const { groups, isComplete } = await listLocalGroups(this.#ports)
+    if (!isComplete) return
+    this.#listed = groups
+    // A group that an operator has deleted here follows the source again.
+    for (const group of this.#rejected) if ((groups.get(group)?.protocolType ?? '') === '') this.#rejected.delete(group)
+    for (const group of this.#stored.keys()) if (!groups.has(group)) this.#stored.delete(group)
+    const shareGroups = [...sourceGroups.values()].filter(({ isShareGroup }) => isShareGroup).map(({ group }) => group)
+    await this.#shareGroups.update(link, shareGroups, groups, this.#adoptedAtMs !== undefined)
+  }
+
+  /** Whether the group is known to have had members here. The coordinator has the last word on the other groups. */
+  isLocal({ group, isShareGroup }: GroupOffsets): boolean {
+    const listed = this.#listed.get(group)
+    if (isShareGroup) return listed !== undefined && !this.#shareGroups.owns(this.#link, group)
+    if (this.#rejected.has(group)) return true
+    if (listed === undefined || listed.protocolType === '') return false
+    return this.#adoptedAtMs === undefined || listed.groupState !== 'Empty'
+  }
+
+  isCopied = (offsets: GroupOffsets): boolean => this.#stored.has(offsets.group) && !this.isLocal(offsets)
+
+  /** Returns the offsets that have changed since they were stored, or that must be stored again before they expire. */
+  dueOf(found: GroupOffsets): Offset[] {
+    if (this.isLocal(found)) return []
+    const stored = this.#stored.get(found.group)
+    const oldestMs = found.isShareGroup ? -Infinity : this.#ports.clock.monotonicMs() - this.#refreshMs!
+    return found.offsets.filter((offset) => {
+      const old = stored?.get(partitionText(offset))
+      if (old === undefined || old.atMs < oldestMs) return true
+      return old.offset !== offset.offset || old.leaderEpoch !== offset.leaderEpoch || old.metadata !== offset.metadata
+    })
+  }
+
+  /** Stores what is due. If a group fails, still tries all other groups before it rejects. */
+  async write(groups: readonly GroupOffsets[], stopping: AbortSignal): Promise<void> {
+    const due = groups
+      .map((group) => ({ ...group, offsets: this.dueOf(group) }))
+      .filter(({ offsets }) => offsets.length > 0)
+    if (due.length === 0) return
+    await this.#raiseEpochs(due)
+    const lostShareGroups = new Set<string>()
+    const store = async (coordinator: Connection, found: GroupOffsets): Promise<void> => {
+      const { group, isShareGroup } = found
+      const current = { ...found, offsets: found.offsets.filter(({ topic }) => this.#isMirror(topic)) }
+      if (stopping.aborted) throw new KafkaError('the link has stopped on this broker', { retriable: false })
+      if (current.offsets.length === 0) return
+      if (isShareGroup && !this.#shareGroups.owns(this.#link, group))
+        throw new KafkaError(`a coordinator did not say whether share group ${group} exists here`)
+      const isStored = await (isShareGroup
+        ? this.#shareGroups.set(coordinator, current)
+        : commitAsLink(coordinator, current, this.#adoptedAtMs))
+      if (isStored) this.#remember(current)
+      else (isShareGroup ? lostShareGroups : this.#rejected).add(group)
+    }
+    try {
+      await atCoordinators(this.#ports, due, store)
+    } finally {
+      await this.#shareGroups.release(this.#link, lostShareGroups)
+    }
+  }
+
+  /** Deleting a topic deletes its offsets, and the link may then create the mirror again. */
+  forget(topics: ReadonlySet<string>): void {
+    for (const stored of this.#stored.values())
+      for (const [name, { topic }] of stored) if (topics.has(topic)) stored.delete(name)
+  }
+
+  /** A topic may have been promoted since the round began. */
+  #isMirror(name: string): boolean {
+    const topic = this.#ports.image.topicByName(name)
+    return topic !== undefined && isReadOnly(mirrorOf(this.#ports.image, topic.id))
+  }
+
+  #remember({ group, offsets }: GroupOffsets): void {
+    const atMs = this.#ports.clock.monotonicMs()
+    if (!this.#stored.has(group)) this.#stored.set(group, new Map())
+    for (const offset of offsets) this.#stored.get(group)!.set(partitionText(offset), { ...offset, atMs })
+  }
+
+  /** A Java consumer ignores metadata whose leader epoch is below that of its committed offset, and hangs (KIP-320). */
+  async #raiseEpochs(groups: readonly GroupOffsets[]): Promise<void> {
+    const partitions: RaisedEpoch[] = []
+    for (const { topic, partition, leaderEpoch: sourceEpoch } of groups.flatMap(({ offsets }) => offsets)) {
+      const local = this.#ports.image.topicByName(topic)?.partitions[partition]
+      if (local !== undefined && sourceEpoch > local.leaderEpoch)
+        partitions.push({ topicId: local.topicId, partition, sourceEpoch })
+    }
+    if (partitions.length > 0) await this.#ports.change({ kind: 'raise-epochs', partitions })
+  }
+}

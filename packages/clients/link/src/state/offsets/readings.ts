@@ -1,0 +1,98 @@
+import { ZERO_TOPIC_ID } from '@gregor/base'
+import { partitionText } from '@gregor/client'
+import type { Mirror } from '@gregor/metadata'
+import type { PartitionReport } from '../../reports.ts'
+import type { MirrorTopic } from '../task.ts'
+import type { GroupOffsets } from './read-offsets.ts'
+import type { SourceTopicState } from './source-ends.ts'
+
+/** The offsets of all groups at one time, and the source's ends just after that time. */
+export interface Reading {
+  readonly atMs: number
+  readonly groups: ReadonlyMap<string, GroupOffsets>
+  readonly topics: ReadonlyMap<string, SourceTopicState>
+}
+
+/** How far this cluster has copied. */
+export interface Progress {
+  /** When the reports arrived. */
+  readonly atMs: number
+  /** The read-only mirrors, by name. */
+  readonly mirrors: ReadonlyMap<string, MirrorTopic>
+  /** Keyed by `partitionText`. */
+  readonly reports: ReadonlyMap<string, PartitionReport>
+  /** Whether the link is about to create a mirror for the topic. */
+  readonly isAwaited: (topic: string) => boolean
+}
+
+const READINGS_MAX = 12
+
+/**
+ * Adds a reading to those that wait for their records. A full queue drops the reading that is closest to its neighbors,
+ * and never the oldest. A queue that kept only the newest readings would apply none while the mirror lags.
+ */
+export function withReading<Item extends Pick<Reading, 'atMs'>>(waiting: readonly Item[], reading: Item): Item[] {
+  const all = [...waiting, reading]
+  if (all.length <= READINGS_MAX) return all
+  const gaps = all.slice(1, -1).map((_, index) => all[index + 2]!.atMs - all[index]!.atMs)
+  return all.toSpliced(gaps.indexOf(Math.min(...gaps)) + 1, 1)
+}
+
+const isRunning = ({ state }: Mirror): boolean => state !== 'paused' && state !== 'stopped'
+
+function stateOf({ topics }: Reading, { mirror, topic }: MirrorTopic): SourceTopicState | undefined {
+  const state = topics.get(topic.name)
+  const isOtherTopic = mirror.hasSourceId && state?.topicId !== ZERO_TOPIC_ID && state?.topicId !== topic.id
+  return isOtherTopic ? undefined : state
+}
+
+/**
+ * Names a partition that has not yet reached the source's end of the reading. A job writes its output before it commits
+ * its input, so applying the reading earlier could mark input as done whose output a failover would lose.
+ */
+export function whatDelays(reading: Reading, { atMs, mirrors, reports, isAwaited }: Progress): string | undefined {
+  for (const [topic, found] of mirrors) {
+    if (!isRunning(found.mirror)) continue
+    const ends = stateOf(reading, found)?.ends
+    if (ends === undefined) return `topic ${topic} is missing at the source`
+    for (const [partition, end] of ends.entries()) {
+      const name = partitionText({ topic, partition })
+      const report = reports.get(name)
+      if (end === Infinity) return `the source did not return the end of ${name}`
+      // The skipped records were input of a job that, in this reading, may not have processed them yet.
+      if (atMs - reading.atMs > (report?.skippedPurgedAgeMs ?? Infinity))
+        return `the source has purged records of ${name} before they were copied`
+      if (end === 0 || (report?.isVerified === true && report.stableOffset >= end)) continue
+      if (report?.isVerified !== true) return `${name} is not being copied`
+      return report.committedOffset >= end ? `${name} has an open transaction` : `${name} is behind the source`
+    }
+  }
+  for (const [topic, { ends }] of reading.topics)
+    if (!mirrors.has(topic) && isAwaited(topic) && ends.some((end) => end > 0))
+      return `topic ${topic} has no mirror yet`
+  return undefined
+}
+
+/** Returns the offsets of a group that this cluster may store, given that nothing delays the reading. */
+export function applicableOffsets(
+  reading: Reading,
+  { offsets }: GroupOffsets,
+  progress: Progress
+): GroupOffsets['offsets'] {
+  return offsets.flatMap((committed) => {
+    const found = progress.mirrors.get(committed.topic)
+    const local = found?.topic.partitions[committed.partition]
+    // The offsets of a stopped mirror may belong to a new topic with the same name.
+    const state = found?.mirror.state === 'stopped' ? undefined : found && stateOf(reading, found)
+    const sourceEnd = state?.ends[committed.partition]
+    if (found === undefined || local === undefined || state === undefined || sourceEnd === undefined) return []
+    const report = progress.reports.get(partitionText(committed))
+    const end = isRunning(found.mirror) ? sourceEnd : report && Math.min(sourceEnd, report.stableOffset)
+    if (end === undefined) return []
+    // The metadata and the epoch describe the original position, so they do not apply to the end.
+    if (committed.offset > end) return [{ ...committed, offset: end, leaderEpoch: -1, metadata: '' }]
+    // A client can commit any number. Following it would use up the partition's epochs.
+    const isInvented = committed.leaderEpoch > Math.max(local.leaderEpoch, state.leaderEpochs[committed.partition]!)
+    return [isInvented ? { ...committed, leaderEpoch: -1 } : committed]
+  })
+}

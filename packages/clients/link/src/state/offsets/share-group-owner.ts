@@ -1,0 +1,67 @@
+import type { Connection } from '@gregor/client'
+import { type Link, linkOf } from '@gregor/metadata'
+import type { ListedGroup } from '@gregor/protocol/messages/list-groups'
+import type { LinkPorts } from '../../ports.ts'
+import { setStartOffsets, shareGroupEpoch } from './local-groups.ts'
+import { type GroupOffsets, isShareGroup } from './read-offsets.ts'
+
+/**
+ * Tracks which share groups a link may set. A coordinator does not record whether a share group has had members, so the
+ * link stores the groups that it owns, and gives a group up when it sees members or an epoch that it did not cause.
+ */
+export class ShareGroupOwner {
+  readonly #ports: LinkPorts
+  /** The epoch of each group after the link's last change. */
+  readonly #epochs = new Map<string, number | undefined>()
+
+  constructor(ports: LinkPorts) {
+    this.#ports = ports
+  }
+
+  /** Takes the source's groups that do not exist here. After a reverse, also takes this cluster's empty groups, once. */
+  async update(
+    link: Link,
+    sourceGroups: readonly string[],
+    local: ReadonlyMap<string, ListedGroup>,
+    isReversed: boolean
+  ): Promise<void> {
+    const stored = link.copiedShareGroups
+    const inherited = isReversed ? [...local.values()].filter(isShareGroup).map(({ groupId }) => groupId) : []
+    const kept = (stored ?? inherited).filter((group) => local.get(group)?.groupState === 'Empty')
+    const missing = sourceGroups.filter((group) => !local.has(group))
+    for (const group of missing) this.#epochs.delete(group)
+    if (stored !== undefined || isReversed || kept.length + missing.length > 0)
+      await this.#store(link.name, [...kept, ...missing])
+  }
+
+  owns(link: string, group: string): boolean {
+    return this.#owned(link).includes(group)
+  }
+
+  /** Returns false if the group turns out to have had members. The caller must then call `release`. */
+  async set(coordinator: Connection, offsets: GroupOffsets): Promise<boolean> {
+    const { group } = offsets
+    const expected = this.#epochs.get(group)
+    if (expected !== undefined && expected !== (await shareGroupEpoch(coordinator, group))) return false
+    // A change that fails may still raise the epoch.
+    this.#epochs.delete(group)
+    if (!(await setStartOffsets(coordinator, offsets))) return false
+    this.#epochs.set(group, await shareGroupEpoch(coordinator, group))
+    return true
+  }
+
+  async release(link: string, groups: ReadonlySet<string>): Promise<void> {
+    const kept = this.#owned(link).filter((group) => !groups.has(group))
+    if (kept.length < this.#owned(link).length) await this.#store(link, kept)
+  }
+
+  #owned(link: string): readonly string[] {
+    return linkOf(this.#ports.image, link)?.copiedShareGroups ?? []
+  }
+
+  async #store(name: string, groups: readonly string[]): Promise<void> {
+    const copiedShareGroups = groups.toSorted()
+    if (JSON.stringify(copiedShareGroups) === JSON.stringify(linkOf(this.#ports.image, name)?.copiedShareGroups)) return
+    await this.#ports.change({ kind: 'update-link', name, fields: { copiedShareGroups } })
+  }
+}

@@ -1,0 +1,101 @@
+import type { Link } from '@gregor/metadata'
+import type { LinkPorts, RegistryItem } from '../ports.ts'
+import { REGISTRY_REQUESTS_MAX, SourceRegistry, versionKey } from './source-registry.ts'
+import { forEachConcurrently, locally, type Problem, ProblemError, type Round, someOf, type Task } from './task.ts'
+
+/** Each config takes a request, so a round reads only this many of the configs that it has read before. */
+const CONFIGS_PER_ROUND = 50
+/** The items of one import must fit in one batch of `_schemas`. */
+const IMPORT_LENGTH = 512 * 1024
+/** Everything is imported again after this many rounds, in case an operator has deleted something here. */
+const ROUNDS_REMEMBERED = 12
+
+/** Polls a registry that does not store its schemas in a readable topic, and imports them with the same ids. */
+export class SchemaCopier implements Task {
+  readonly intervalMs = 5000
+  readonly #ports: LinkPorts
+  /** The JSON of each item that this registry has accepted. */
+  readonly #imported = new Map<string, string>()
+  /** The subjects whose configs have been read, least recently read first. */
+  readonly #configs = new Map<string, RegistryItem>()
+  #versions = new Map<string, RegistryItem['fields']>()
+  #rounds = 0
+
+  constructor(ports: LinkPorts) {
+    this.#ports = ports
+  }
+
+  isNeeded = (link: Link): boolean => link.state === 'running' && typeof link.schemas === 'object'
+
+  async run({ link, finalTopics }: Round): Promise<Problem[]> {
+    const { registries } = this.#ports
+    if (typeof link.schemas !== 'object' || registries === undefined) return []
+    const source = new SourceRegistry(registries, link, link.schemas.registryUrl)
+    const versions = await source.versions()
+    // A version that was deleted permanently at the source is only soft-deleted, because copied records may use its id.
+    const gone = [...this.#versions.values()].filter((fields) => !versions.has(versionKey(fields)))
+    const items = [...versions.values(), ...gone.map((fields) => ({ ...fields, deleted: true }))].map(
+      (fields: RegistryItem['fields']): RegistryItem => ({
+        kind: 'version',
+        subject: String(fields['subject']),
+        fields
+      })
+    )
+    if (++this.#rounds % ROUNDS_REMEMBERED === 0) this.#imported.clear()
+    const conflicts = await this.#import(items)
+    this.#versions = versions
+    await this.#readConfigs(source, new Set(['', ...items.map(({ subject }) => subject)]), finalTopics === undefined)
+    conflicts.push(...(await this.#import([...this.#configs.values()])))
+    if (conflicts.length === 0) return []
+    const problem = {
+      code: 'schema-not-copied',
+      message: `Some schemas are not copied: ${someOf(conflicts)}.`,
+      nextStep: 'Delete the conflicting versions permanently in the registry of this cluster.'
+    }
+    if (finalTopics !== undefined) throw new ProblemError(problem)
+    return [problem]
+  }
+
+  async #readConfigs(source: SourceRegistry, subjects: ReadonlySet<string>, rotates: boolean): Promise<void> {
+    for (const subject of this.#configs.keys()) if (!subjects.has(subject)) this.#configs.delete(subject)
+    const unread = [...subjects].filter((subject) => !this.#configs.has(subject))
+    const oldest = [...this.#configs.keys()].slice(
+      0,
+      rotates || subjects.size <= CONFIGS_PER_ROUND ? CONFIGS_PER_ROUND : 0
+    )
+    const read = async (subject: string): Promise<void> => {
+      const fields = await source.config(subject)
+      this.#configs.delete(subject)
+      this.#configs.set(subject, { kind: 'config', subject, fields })
+    }
+    await forEachConcurrently(new Set(['', ...unread, ...oldest]), read, REGISTRY_REQUESTS_MAX)
+  }
+
+  /** Imports the items that have changed. Returns the reasons why items were left out. */
+  async #import(items: readonly RegistryItem[]): Promise<string[]> {
+    const conflicts: string[] = []
+    const changed = items
+      .map((item) => ({ item, json: JSON.stringify(item) }))
+      .filter(({ item, json }) => this.#imported.get(keyOf(item)) !== json)
+    for (let start = 0; start < changed.length;) {
+      let end = start + 1
+      for (let length = changed[start]!.json.length; end < changed.length && length < IMPORT_LENGTH; end++)
+        length += changed[end]!.json.length
+      const batch = changed.slice(start, end)
+      const reasons = await locally(
+        'import schemas',
+        this.#ports.registries!.importItems(batch.map(({ item }) => item))
+      )
+      for (const [index, { item, json }] of batch.entries()) {
+        const reason = reasons[index]
+        if (typeof reason === 'string') conflicts.push(reason)
+        else this.#imported.set(keyOf(item), json)
+      }
+      start = end
+    }
+    return conflicts
+  }
+}
+
+const keyOf = ({ kind, subject, fields }: RegistryItem): string =>
+  kind === 'config' ? `config ${subject}` : versionKey(fields)

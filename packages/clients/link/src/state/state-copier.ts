@@ -1,0 +1,59 @@
+import { KafkaError } from '@gregor/client'
+import { changesLinks, linkManagerOf, linkOf, linksOf, type MetadataDelta } from '@gregor/metadata'
+import type { LinkContext, StateCopier } from '../parts.ts'
+import type { SyncReport } from '../reports.ts'
+import { LinkSync } from './link-sync.ts'
+
+const emptyReport: SyncReport = { copiedGroups: 0, localGroups: [], missingUsers: [], problems: [] }
+
+/** Runs a LinkSync for each link while this broker manages links. */
+export class LinkStateCopier implements StateCopier {
+  readonly #context: LinkContext
+  readonly #links = new Map<string, LinkSync>()
+  #isStopped = false
+
+  constructor(context: LinkContext) {
+    this.#context = context
+    this.#update()
+    context.metrics.onScrape(() => {
+      for (const sync of this.#links.values()) sync.measure()
+    })
+  }
+
+  apply(delta: MetadataDelta): void {
+    if (delta.brokers.length > 0 || changesLinks(delta)) this.#update()
+    if (delta.removedTopics.length === 0) return
+    const names = new Set(delta.removedTopics.map(({ name }) => name))
+    for (const sync of this.#links.values()) sync.onTopicsRemoved(names)
+  }
+
+  report(link: string): SyncReport {
+    return this.#links.get(link)?.report() ?? emptyReport
+  }
+
+  async copyNow(name: string, topics: readonly string[]): Promise<void> {
+    const { image, nodeId } = this.#context
+    const link = linkOf(image, name)
+    const sync = this.#links.get(name)
+    if (link === undefined || sync === undefined) throw new KafkaError(`broker ${nodeId} does not manage link ${name}`)
+    await sync.copyNow(link, new Set(topics))
+  }
+
+  stop(): Promise<void> {
+    this.#isStopped = true
+    this.#update()
+    return Promise.resolve()
+  }
+
+  #update(): void {
+    const { image, nodeId } = this.#context
+    const isManager = !this.#isStopped && linkManagerOf(image) === nodeId
+    const names = new Set(isManager ? linksOf(image).map(({ name }) => name) : [])
+    for (const [name, sync] of this.#links) {
+      if (names.has(name)) continue
+      this.#links.delete(name)
+      sync.stop()
+    }
+    for (const name of names) if (!this.#links.has(name)) this.#links.set(name, new LinkSync(this.#context, name))
+  }
+}

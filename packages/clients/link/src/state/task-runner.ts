@@ -1,0 +1,127 @@
+import { pause, Semaphore } from '@gregor/base'
+import { KafkaError } from '@gregor/client'
+import { type Link, linkOf } from '@gregor/metadata'
+import type { LinkPorts } from '../ports.ts'
+import { hasSameSource, openSource, type Source, sourceProblem } from '../source.ts'
+import { type Problem, ProblemError, type Round, type Task } from './task.ts'
+
+/** `gregor link status` lists all problems. A round logs only this many new ones. */
+const LOGGED_MAX = 10
+
+/**
+ * Repeats a task until it is stopped. Each task has its own connections to the source, because a broker handles the
+ * requests of one connection in order, and a long listing of topics would delay the offsets.
+ */
+export class TaskRunner {
+  /** When the last round that reached the source began. */
+  contactMs: number | undefined
+  readonly #ports: LinkPorts
+  readonly #link: string
+  readonly #task: Task
+  readonly #oneAtATime = new Semaphore(1)
+  readonly #stop = new AbortController()
+  #open: { readonly source: Source; readonly link: Link } | undefined
+  /** The result of the last round that completed. */
+  #found: readonly Problem[] = []
+  #failure: { readonly problem: Problem; readonly isOfSource: boolean } | undefined
+
+  constructor(ports: LinkPorts, link: string, task: Task) {
+    this.#ports = ports
+    this.#link = link
+    this.#task = task
+    void this.#repeat()
+  }
+
+  /** Judged by the link's current state, because a round that waits for a lost source can outlast a failover. */
+  get problems(): readonly Problem[] {
+    const link = linkOf(this.#ports.image, this.#link)
+    if (link === undefined || !this.#task.isNeeded(link)) return []
+    // After a failover, the old source is expected to be unreachable.
+    if (this.#failure === undefined || (link.state === 'ended' && this.#failure.isOfSource)) return this.#found
+    return [this.#failure.problem, ...this.#found]
+  }
+
+  /** Runs a round that must apply everything about the topics. */
+  runFinal(link: Link, finalTopics: ReadonlySet<string>): Promise<void> {
+    // A paused link can be promoted too.
+    if (!this.#task.isNeeded({ ...link, state: 'running' })) return Promise.resolve()
+    return this.#oneAtATime.run(async () => void (await this.#run(link, finalTopics)))
+  }
+
+  /** Does not wait for the current round, which may be connecting to a source that never responds. */
+  stop(): void {
+    this.#stop.abort()
+    this.#close()
+  }
+
+  async #repeat(): Promise<void> {
+    const { clock, scheduler } = this.#ports
+    const { signal } = this.#stop
+    while (!signal.aborted) {
+      const startMs = clock.monotonicMs()
+      const before = this.problems
+      await this.#oneAtATime.run(() => this.#round())
+      this.#logNew(before)
+      const tookMs = clock.monotonicMs() - startMs
+      const { intervalMs } = this.#task
+      // If rounds are slow, the source is large or overloaded, so it gets a rest.
+      await pause(scheduler, Math.max(intervalMs - tookMs, Math.min(tookMs, intervalMs)), signal)
+    }
+  }
+
+  #logNew(before: readonly Problem[]): void {
+    const known = new Set(before.map(({ code, topic }) => `${code} ${topic}`))
+    const added = this.problems.filter(({ code, topic }) => !known.has(`${code} ${topic}`))
+    for (const { code, topic, message } of added.slice(0, LOGGED_MAX))
+      this.#ports.logger.warn({ link: this.#link, code, topic }, message)
+  }
+
+  async #round(): Promise<void> {
+    const { image, logger } = this.#ports
+    const link = linkOf(image, this.#link)
+    if (link === undefined || !this.#task.isNeeded(link)) {
+      this.#found = []
+      this.#failure = undefined
+      return this.#close()
+    }
+    try {
+      this.#found = await this.#run(link)
+      this.#failure = undefined
+    } catch (error) {
+      if (this.#stop.signal.aborted) return
+      if (!(error instanceof KafkaError)) logger.error({ link: link.name, err: error }, 'A link failed to copy state')
+      this.#failure =
+        error instanceof ProblemError
+          ? { problem: error.problem, isOfSource: false }
+          : { problem: sourceProblem(error, link), isOfSource: true }
+    }
+  }
+
+  async #run(link: Link, finalTopics?: Round['finalTopics']): Promise<readonly Problem[]> {
+    const startMs = this.#ports.clock.monotonicMs()
+    try {
+      const problems = await this.#task.run({ link, source: await this.#source(link), finalTopics })
+      this.contactMs = startMs
+      return problems
+    } catch (error) {
+      // The next round reads the client file again, which the operator may have corrected.
+      if (!(error instanceof ProblemError)) this.#close()
+      throw error
+    }
+  }
+
+  async #source(link: Link): Promise<Source> {
+    if (this.#open === undefined || !hasSameSource(this.#open.link, link)) {
+      this.#close()
+      if (!this.#stop.signal.aborted) this.#open = { source: await openSource(this.#ports, link), link }
+    }
+    if (this.#open !== undefined && !this.#stop.signal.aborted) return this.#open.source
+    this.#close()
+    throw new KafkaError(`broker ${this.#ports.nodeId} no longer manages link ${link.name}`)
+  }
+
+  #close(): void {
+    this.#open?.source.close()
+    this.#open = undefined
+  }
+}

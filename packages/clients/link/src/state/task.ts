@@ -1,0 +1,94 @@
+import { Semaphore } from '@gregor/base'
+import { type ClientContext, KafkaError } from '@gregor/client'
+import {
+  isReadOnly,
+  type Link,
+  type LinkProblem,
+  type MetadataImage,
+  type Mirror,
+  mirrorsOf,
+  type TopicImage
+} from '@gregor/metadata'
+import type { SyncReport } from '../reports.ts'
+
+export type Problem = SyncReport['problems'][number]
+
+export interface Round {
+  readonly link: Link
+  readonly source: ClientContext
+  /** Set by `copyNow`. The round must apply everything about these topics, or else throw. */
+  readonly finalTopics?: ReadonlySet<string> | undefined
+}
+
+/** One kind of state that a link copies. The rounds of a task never overlap. */
+export interface Task {
+  readonly intervalMs: number
+  isNeeded(link: Link): boolean
+  /** Returns the problems that exist now. A KafkaError is attributed to the source unless it is a ProblemError. */
+  run(round: Round): Promise<readonly Problem[]>
+}
+
+export class ProblemError extends KafkaError {
+  readonly problem: Problem
+
+  constructor(problem: Problem, { retriable = false } = {}) {
+    super(`${problem.message} ${problem.nextStep}`, { retriable })
+    this.problem = problem
+  }
+}
+
+export function localProblem(action: string, error: unknown): LinkProblem {
+  if (!(error instanceof KafkaError)) throw error
+  return {
+    code: 'not-applied',
+    message: `This cluster could not ${action}: ${error.message}`,
+    nextStep: 'The link keeps trying. If the problem persists, run `gregor doctor`.'
+  }
+}
+
+/** Marks a failure as this cluster's, so that the report does not blame the source. */
+export const locally = <Value>(action: string, work: Promise<Value>): Promise<Value> =>
+  work.catch((error: unknown) => {
+    if (!(error instanceof KafkaError) || error instanceof ProblemError) throw error
+    throw new ProblemError(localProblem(action, error), error)
+  })
+
+export interface MirrorTopic {
+  readonly mirror: Mirror
+  readonly topic: TopicImage
+}
+
+/** Returns the link's mirrors by topic name. By default, these are the ones that are still read-only. */
+export function mirrorTopics(
+  image: MetadataImage,
+  link: string,
+  isWanted: (mirror: Mirror) => boolean = isReadOnly
+): Map<string, MirrorTopic> {
+  const found = new Map<string, MirrorTopic>()
+  for (const mirror of mirrorsOf(image, link)) {
+    const topic = image.topics.get(mirror.topicId)
+    if (topic !== undefined && isWanted(mirror)) found.set(topic.name, { mirror, topic })
+  }
+  return found
+}
+
+export function chunksOf<Item>(items: readonly Item[], size: number): Item[][] {
+  return Array.from({ length: Math.ceil(items.length / size) }, (_, at) => items.slice(at * size, (at + 1) * size))
+}
+
+const IN_FLIGHT_MAX = 64
+
+/** Waits for all of the work even if some fails, so that no request of a round is still in flight in the next round. */
+export async function forEachConcurrently<Item>(
+  items: Iterable<Item>,
+  work: (item: Item) => Promise<void>,
+  inFlightMax = IN_FLIGHT_MAX
+): Promise<void> {
+  const semaphore = new Semaphore(inFlightMax)
+  const results = await Promise.allSettled(Array.from(items, (item) => semaphore.run(() => work(item))))
+  for (const result of results) if (result.status === 'rejected') throw result.reason
+}
+
+/** Shortens a list for a message. */
+export const someOf = (names: readonly string[]): string =>
+  names.slice(0, 3).join(', ') + (names.length > 3 ? ` and ${names.length - 3} more` : '')

@@ -1,0 +1,237 @@
+import { TopicId, ZERO_TOPIC_ID } from '@gregor/base'
+import { KafkaError, responseText } from '@gregor/client'
+import { ConfigResourceType } from '@gregor/config'
+import { isCopiedConfig, isReadOnly, type Link, mirrorOf, type TopicImage } from '@gregor/metadata'
+import { ErrorCode } from '@gregor/protocol'
+import { DescribeConfigsApi, type DescribeConfigsResult } from '@gregor/protocol/messages/describe-configs'
+import type { MetadataResponseTopic } from '@gregor/protocol/messages/metadata'
+import type { LinkPorts } from '../ports.ts'
+import { leaderEpochsOf } from './offsets/source-ends.ts'
+import { sourceProblem } from '../source.ts'
+import { readBrokerSettings } from './local-config.ts'
+import { schemasTopic, selectTopics } from './select-topics.ts'
+import {
+  chunksOf,
+  forEachConcurrently,
+  locally,
+  localProblem,
+  type MirrorTopic,
+  mirrorTopics,
+  type Problem,
+  ProblemError,
+  type Round,
+  type Task
+} from './task.ts'
+import { configConverter, type MirrorConfigs } from './topic-configs.ts'
+import { removeUnusedSchemasTopic } from './unused-schemas-topic.ts'
+import { askAllBrokers, presenceOf, vanishedProblem } from './vanished-topics.ts'
+
+type SourceTopic = MetadataResponseTopic & { readonly name: string }
+
+/** The description of a topic takes about 2 KB, so two rounds compare the configs of only this many mirrors. */
+const CONFIGS_PER_REQUEST = 500
+/** A topic must be gone for this long before its mirror stops. */
+const CONFIRMATION_MS = 1500
+const UNSUPPORTED_CONFIG = 'config-not-copied'
+const MAKE_ROOM = "Save the records that you need, and delete the topic here. The link then copies the source's topic."
+/** While the source's configs are unknown, this cluster's defaults must not remove any records. */
+const keepingConfigs = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.bytes': '-1' }
+
+/** Creates a mirror for each of the source's topics, and keeps its partition count and configs up to date. */
+export class TopicCopier implements Task {
+  readonly intervalMs = 1000
+  readonly #ports: LinkPorts
+  /** The outcome of the last attempt to create or update each mirror, by topic name. */
+  readonly #problems = new Map<string, Problem & { readonly isRejection?: boolean }>()
+  #goneSinceMs = new Map<TopicId, number>()
+  #rotation = 0
+
+  constructor(ports: LinkPorts) {
+    this.#ports = ports
+  }
+
+  isNeeded = (link: Link): boolean => link.state === 'running'
+
+  /** Whether this cluster has refused to create or update the topic's mirror. A timeout does not count. */
+  isRejected = (topic: string): boolean => this.#problems.get(topic)?.isRejection === true
+
+  async run(round: Round): Promise<Problem[]> {
+    const { link, source, finalTopics } = round
+    const { topics } = await source.cluster.metadata(finalTopics === undefined ? null : [...finalTopics])
+    const listed = new Map(topics.map((topic) => [topic.name, topic]))
+    const mirrors = [...mirrorTopics(this.#ports.image, link.name).values()].filter(
+      ({ mirror, topic }) => finalTopics?.has(topic.name) ?? mirror.state !== 'stopped'
+    )
+    const isPresent = (mirror: MirrorTopic): boolean => presenceOf(mirror, listed.get(mirror.topic.name)) === 'present'
+    const missing = mirrors.filter((mirror) => !isPresent(mirror))
+    const current = mirrors
+      .filter((found) => isPresent(found) && (finalTopics !== undefined || found.mirror.state !== 'paused'))
+      .map(({ topic }) => listed.get(topic.name) as SourceTopic)
+    if (finalTopics !== undefined) return this.#finish(round, current, missing)
+
+    const selected = selectTopics(link, topics).filter(({ partitions }) => partitions.length > 0)
+    const conflicts = await this.#conflicts(link, selected)
+    const added = selected.filter(({ name }) => this.#ports.image.topicByName(name) === undefined)
+    const known = new Set([...added, ...current].map(({ name }) => name))
+    for (const name of this.#problems.keys()) if (!known.has(name)) this.#problems.delete(name)
+    await this.#copy(round, [...added, ...this.#dueOf(current)])
+    return [...conflicts, ...(await this.#stopVanished(round, missing)), ...this.#problems.values()]
+  }
+
+  async #finish(round: Round, current: readonly SourceTopic[], missing: readonly MirrorTopic[]): Promise<Problem[]> {
+    if (missing.length > 0)
+      throw new KafkaError(`topic ${missing[0]!.topic.name} is missing at the source, or is no longer the same topic`)
+    await this.#copy(round, current)
+    for (const { name } of current) {
+      const problem = this.#problems.get(name)
+      if (problem !== undefined && problem.code !== UNSUPPORTED_CONFIG) throw new ProblemError(problem)
+    }
+    return []
+  }
+
+  #dueOf(current: readonly SourceTopic[]): SourceTopic[] {
+    const turns = 2 * Math.ceil(current.length / CONFIGS_PER_REQUEST)
+    const turn = this.#rotation++ % turns
+    return current.filter(
+      ({ name, partitions }, index) =>
+        index % turns === turn || partitions.length > (this.#ports.image.topicByName(name)?.partitions.length ?? 0)
+    )
+  }
+
+  async #conflicts(link: Link, selected: readonly SourceTopic[]): Promise<Problem[]> {
+    const { image } = this.#ports
+    const problems: Problem[] = []
+    for (const { name, topicId } of selected) {
+      const local = image.topicByName(name)
+      const mirror = local && mirrorOf(image, local.id)
+      if (local === undefined) continue
+      const hasIds = mirror?.hasSourceId === true && topicId !== ZERO_TOPIC_ID
+      const isOwn = local.id !== topicId && !isReadOnly(mirror)
+      // A former mirror is in the way only if the source has since created another topic with its name.
+      if (mirror?.link === link.name && !(isOwn && hasIds)) continue
+      if (name === schemasTopic && isOwn && (await removeUnusedSchemasTopic(this.#ports, local))) continue
+      problems.push({
+        code: 'topic-exists',
+        topic: name,
+        message: isReadOnly(mirror)
+          ? `Topic ${name} is not copied, because link ${mirror.link} already copies a topic with that name.`
+          : `Topic ${name} is not copied, because this cluster already has ${name === schemasTopic ? 'schemas of its own' : 'a topic with that name'}.`,
+        nextStep: isReadOnly(mirror)
+          ? `To copy it with this link instead, pause link ${mirror.link}, run \`gregor link failover ${mirror.link} ${name}\`, and delete the topic here.`
+          : isOwn
+            ? MAKE_ROOM
+            : 'Both topics have the same origin. Run `gregor link reverse` to make the topic here a mirror.'
+      })
+    }
+    return problems
+  }
+
+  async #copy({ link, source }: Round, topics: readonly SourceTopic[]): Promise<void> {
+    if (topics.length === 0) return
+    const convert = configConverter(link, await readBrokerSettings(this.#ports))
+    for (const chunk of chunksOf(topics, CONFIGS_PER_REQUEST)) {
+      const resources = chunk.map(({ name }) => ({
+        resourceType: ConfigResourceType.topic,
+        resourceName: name,
+        configurationKeys: null
+      }))
+      const { results } = await source.cluster.request(DescribeConfigsApi, { resources })
+      const described = new Map(results.map((result) => [result.resourceName, result]))
+      await forEachConcurrently(chunk, async (topic) => {
+        if (source.stopping.aborted) return
+        const result = described.get(topic.name)
+        const converted = result?.errorCode === ErrorCode.NONE ? convert(result.configs) : undefined
+        const problem = await this.#apply(link, topic, converted?.configs, result?.errorCode).then(
+          () =>
+            converted === undefined ? unreadConfigs(link, topic.name, result) : rejectedConfigs(topic.name, converted),
+          (error: unknown) => ({
+            ...localProblem(`copy topic ${topic.name}`, error),
+            ...(error instanceof KafkaError &&
+              error.code === ErrorCode.INVALID_TOPIC_EXCEPTION && { nextStep: MAKE_ROOM }),
+            isRejection: error instanceof KafkaError && !error.retriable
+          })
+        )
+        if (problem === undefined) this.#problems.delete(topic.name)
+        else this.#problems.set(topic.name, { ...problem, topic: topic.name })
+      })
+    }
+  }
+
+  async #apply(
+    link: Link,
+    { name, topicId, partitions: sourcePartitions }: SourceTopic,
+    configs: MirrorConfigs['configs'] | undefined,
+    errorCode: number | undefined
+  ): Promise<void> {
+    const { image, change } = this.#ports
+    const local = image.topicByName(name)
+    const partitions = sourcePartitions.length
+    if (local === undefined) {
+      if (errorCode === undefined || errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return
+      const sourceTopicId = topicId === ZERO_TOPIC_ID ? undefined : TopicId(topicId)
+      const topic = {
+        name,
+        sourceTopicId,
+        partitions,
+        sourceEpochs: leaderEpochsOf(sourcePartitions),
+        configs: configs ?? keepingConfigs
+      }
+      return change({ kind: 'add-mirror', link: link.name, topic })
+    }
+    const mirror = mirrorOf(image, local.id)
+    if (!isReadOnly(mirror) || mirror.link !== link.name) return
+    // The changes are separate, so that a rejected config does not hold back new partitions.
+    if (partitions > local.partitions.length) await change({ kind: 'update-mirror', topicId: local.id, partitions })
+    if (configs !== undefined && !this.#hasConfigs(link, local, configs))
+      await change({ kind: 'update-mirror', topicId: local.id, configs })
+  }
+
+  #hasConfigs(link: Link, { name }: TopicImage, configs: MirrorConfigs['configs']): boolean {
+    const overrides = [...this.#ports.image.configOverrides(ConfigResourceType.topic, name)]
+    const copied = overrides.filter(([key]) => isCopiedConfig(key, link))
+    return copied.length === Object.keys(configs).length && copied.every(([key, value]) => configs[key] === value)
+  }
+
+  /** Stops the mirrors whose topics are certainly gone. Returns a problem for each topic that ACLs hide. */
+  async #stopVanished({ link, source }: Round, missing: readonly MirrorTopic[]): Promise<Problem[]> {
+    const { clock, change, logger } = this.#ports
+    const presences = await askAllBrokers(source.cluster, missing)
+    const earlier = this.#goneSinceMs
+    this.#goneSinceMs = new Map()
+    const problems: Problem[] = []
+    await forEachConcurrently(missing, async ({ mirror, topic: { id: topicId, name } }) => {
+      const presence = presences.get(topicId)
+      if (presence === 'hidden') problems.push(topicError(link, name, ErrorCode.TOPIC_AUTHORIZATION_FAILED, 'see'))
+      if ((presence !== 'deleted' && presence !== 'recreated') || mirror.state === 'closing') return
+      const sinceMs = earlier.get(topicId) ?? clock.monotonicMs()
+      this.#goneSinceMs.set(topicId, sinceMs)
+      if (clock.monotonicMs() - sinceMs < CONFIRMATION_MS) return
+      const problem = vanishedProblem(link.name, name, presence)
+      const from = ['copying', 'paused', 'promoting', 'stopped'] as const
+      const transitions = [{ topicId, from, state: 'stopped', problem } as const]
+      await locally(`stop mirror ${name}`, change({ kind: 'move-mirrors', link: link.name, transitions }))
+      logger.warn({ link: link.name, topic: name, code: problem.code }, problem.message)
+    })
+    return problems
+  }
+}
+
+function topicError(link: Link, topic: string, code: number, action: string): Problem {
+  const error = new KafkaError(`The link cannot ${action} topic ${topic} at the source: ${responseText(code)}`, {
+    code
+  })
+  return { ...sourceProblem(error, link), topic }
+}
+
+const unreadConfigs = (link: Link, topic: string, result: DescribeConfigsResult | undefined): Problem =>
+  topicError(link, topic, result?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR, 'read the configs of')
+
+function rejectedConfigs(topic: string, { rejections }: MirrorConfigs): Problem | undefined {
+  if (rejections.length === 0) return undefined
+  return {
+    code: UNSUPPORTED_CONFIG,
+    message: `Some configs of topic ${topic} are not copied. ${rejections.join('. ')}.`,
+    nextStep:
+      'Records and the other configs are still copied. Remove these configs at the source if you do not need them.'
+  }
+}

@@ -1,0 +1,61 @@
+import { checked, endOffsets, fetchAt } from '@gregor/client'
+import { ConfigResourceType } from '@gregor/config'
+import type { TopicImage } from '@gregor/metadata'
+import { DeleteTopicsApi } from '@gregor/protocol/messages/delete-topics'
+import { IncrementalAlterConfigsApi } from '@gregor/protocol/messages/incremental-alter-configs'
+import type { LinkPorts } from '../ports.ts'
+import { locally } from './task.ts'
+
+const FETCH_BYTES = 64 * 1024
+const TIMEOUT_MS = 5000
+const DELETE_OPERATION = 1
+const protection = 'gregor.protected'
+
+/**
+ * The registry creates `_schemas` as soon as somebody changes a setting. Deletes the topic if it has never contained a
+ * schema, so that a mirror can take its place. Returns whether the topic was deleted.
+ */
+export const removeUnusedSchemasTopic = (ports: LinkPorts, topic: TopicImage): Promise<boolean> =>
+  locally(`replace its unused topic ${topic.name}`, remove(ports, topic))
+
+async function remove(ports: LinkPorts, topic: TopicImage): Promise<boolean> {
+  const { local, image, logger } = ports
+  const { id: topicId, name } = topic
+  if (topic.partitions.length > 1) return false
+  const end = await endWithoutSchemas(ports, name, 0)
+  if (end === undefined) return false
+  if (image.configOverrides(ConfigResourceType.topic, name).has(protection)) {
+    const configs = [{ name: protection, configOperation: DELETE_OPERATION, value: null }]
+    const resources = [{ resourceType: ConfigResourceType.topic, resourceName: name, configs }]
+    const { responses } = await local.cluster.request(IncrementalAlterConfigsApi, { resources, validateOnly: false })
+    checked(responses[0]!.errorCode, name, responses[0]!.errorMessage)
+    // A schema may have been registered in the meantime.
+    if ((await endWithoutSchemas(ports, name, end)) === undefined) return false
+  }
+  const request = { topics: [{ name: null, topicId }], timeoutMs: TIMEOUT_MS }
+  const { responses } = await local.cluster.request(DeleteTopicsApi, request, { min: 6 })
+  checked(responses[0]!.errorCode, name, responses[0]!.errorMessage)
+  logger.warn({ topic: name }, "The registry had no schemas, so the source's schemas and settings replace its settings")
+  return true
+}
+
+/** Returns the end offset, or undefined if a record from `offset` on is anything other than a setting or a no-op. */
+export async function endWithoutSchemas(
+  { local }: LinkPorts,
+  topic: string,
+  offset: number
+): Promise<number | undefined> {
+  const place = { topic, partition: 0 }
+  const end = (await endOffsets(local.cluster, [place]))[0]!.offset
+  while (offset < end) {
+    const fetched = await fetchAt(local.cluster, { ...place, offset }, { bytesMax: FETCH_BYTES, skipDeleted: true })
+    for (const { key, value } of fetched.records) {
+      const type = /"keytype":\s*"(\w+)"/.exec(key?.toString() ?? '')?.[1]
+      // A no-op with a value stores the highest id of the schemas that were deleted.
+      if (type !== 'CONFIG' && type !== 'MODE' && (type !== 'NOOP' || value !== null)) return undefined
+    }
+    if (fetched.nextOffset <= offset) return undefined
+    offset = fetched.nextOffset
+  }
+  return end
+}

@@ -1,0 +1,28 @@
+import { expect, test } from '@jest/globals'
+import { CommandWorld, refusedWith } from '../support/command-world.ts'
+
+test('reports the worst recovery point', async () => {
+  const world = new CommandWorld()
+  world.report = (report) => ({ ...report, recoveryPointMs: report.topic === 'orders' ? 4200 : 10 })
+  const completeUntilMs = world.time.nowMs - 4200
+  expect(await world.run({ kind: 'failover' })).toMatchObject({ lostSeconds: 4.2, completeUntilMs, warnings: [] })
+})
+
+test('does not report a recovery point if one partition has none', async () => {
+  const world = new CommandWorld()
+  world.report = (report) => ({ ...report, recoveryPointMs: report.topic === 'orders' ? undefined : 10 })
+  const warnings = [{ code: 'recovery-point-unknown' }]
+  expect(await world.run({ kind: 'failover' })).toMatchObject({ lostSeconds: null, completeUntilMs: null, warnings })
+})
+
+test('restores the earlier states if a leader is lost, and explains how to fail over the other topics', async () => {
+  const world = new CommandWorld()
+  await world.run({ kind: 'pause', topics: ['payments'] })
+  world.report = (report) => (report.topic === 'orders' && report.state === 'closing' ? undefined : report)
+  const refusal = await world.run({ kind: 'failover' })
+  expect(refusal).toMatchObject(refusedWith('no-leader'))
+  expect(JSON.stringify(refusal)).toContain('gregor link failover dr --exclude orders')
+  expect(world.states).toEqual(['copying', 'paused'])
+  await world.run({ kind: 'failover', excludedTopics: ['orders'] })
+  expect([world.states, world.link.state]).toEqual([['copying', 'failed-over'], 'running'])
+})
