@@ -21,9 +21,12 @@ type Call = Target & Omit<AdminRequest, 'needsLogin'>
 /** A node responds with this HTTP status if the request was meant for another cluster. */
 const MISDIRECTED = 421
 
-/** Calls a JSON route on the target's admin port. Resolves with the body and the id of the node that responded. */
+/** Calls a JSON route on the target's admin port. Resolves with the body and the node that responded. */
 // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- the caller states the type of the route's body
-export async function callAdminPort<Body>(session: Session, call: Call): Promise<{ body: Body; nodeId: number }> {
+export async function callAdminPort<Body>(
+  session: Session,
+  call: Call
+): Promise<{ body: Body; nodeId: number; server: AdminServer }> {
   const needsLogin = call.runsOn === 'leaders' || call.runsOn === 'any broker'
   let rejection: KafkaError | undefined
   let failure: string | undefined
@@ -36,7 +39,7 @@ export async function callAdminPort<Body>(session: Session, call: Call): Promise
     if (response === undefined) continue
     const { status, text } = response
     const body = parsed(text)
-    if (status === 200 && body !== undefined) return { body: body as Body, nodeId: server.id }
+    if (status === 200 && body !== undefined) return { body: body as Body, nodeId: server.id, server }
     const message = body?.message ?? body?.error
     if (message === undefined || status === MISDIRECTED) {
       failure ??= `${where} responded: ${message?.replace(/\.$/, '') ?? `HTTP status ${status}`}`
@@ -47,7 +50,8 @@ export async function callAdminPort<Body>(session: Session, call: Call): Promise
     if (call.method === 'POST') break
   }
   if (rejection !== undefined) throw rejection
-  failure ??= 'the admin port is unknown, because admin.port is not set or the user may not read broker configs'
+  failure ??=
+    'the admin port is unknown, because the brokers have no admin server or the user may not read broker configs'
   const advice = needsLogin
     ? 'Run this on the host of a broker, or specify an admin server with --admin'
     : 'Check admin.listener and admin.port'
@@ -66,10 +70,12 @@ async function* serversFor(session: Session, target: Target): AsyncGenerator<Adm
   } else if (nodeId !== undefined) yield { id: nodeId, host: '', port: 0 }
   else if (adminAddress !== undefined) yield { ...adminAddress, id: -1 }
   else {
-    // Most admin servers accept only local connections, so try the host that the user specified first.
-    const { host: named } = (await cluster.any()).address
+    // Most admin servers accept only local connections, so try the host that the user specified first. On that host,
+    // prefer the broker that has already responded.
+    const named = (await cluster.any()).address
+    const rank = ({ host, port }: Address): number => (host === named.host ? 1 + Number(port === named.port) : 0)
     const brokers = [...(await cluster.brokers()).values()]
-    for (const { id, host } of brokers.toSorted((a, b) => Number(b.host === named) - Number(a.host === named))) {
+    for (const { id, host } of brokers.toSorted((a, b) => rank(b) - rank(a))) {
       const port = await portOf(id)
       if (port !== undefined) yield { id, host, port }
     }
@@ -86,14 +92,14 @@ async function controllerServer(
   const member = members.find(({ id }) => id === leader)
   const host = broker?.host ?? member?.host
   if (leader < 0 || host == null) throw new KafkaError('there is no active controller; `gregor quorum` shows why')
-  // A dedicated controller reports its admin port only if admin.port is set. If it does not report one, assume that it
-  // uses the same admin port as a broker.
+  // A dedicated controller of an earlier version reports its admin port only if admin.port is set. If it does not report
+  // one, assume that it uses the same admin port as a broker.
   const port = member?.adminPort ?? (await portOf(broker?.id ?? brokers.find(({ fenced }) => !fenced)?.id ?? leader))
   return port === undefined ? [] : [{ id: leader, host, port }]
 }
 
 /** Returns the admin.port of a broker, or undefined if it cannot be read. */
-export async function adminPort(cluster: Cluster, id: number): Promise<number | undefined> {
+async function adminPort(cluster: Cluster, id: number): Promise<number | undefined> {
   const port = Number((await brokerValues(cluster, id, ['admin.port'])).get('admin.port') ?? Number.NaN)
   return port > 0 ? port : undefined
 }

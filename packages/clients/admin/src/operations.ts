@@ -8,11 +8,15 @@ import { acceptLoss, previewRemoval, removeBroker } from './brokers/remove.ts'
 import { alterConfigs } from './configs/alter.ts'
 import { describeConfigs } from './configs/describe.ts'
 import { deleteGroup } from './groups/delete.ts'
+import { deleteOffsets } from './groups/delete-offsets.ts'
 import { describeGroup } from './groups/describe.ts'
 import { describeHistory } from './groups/history.ts'
 import { listGroups } from './groups/list.ts'
 import { resetOffsets } from './groups/reset-offsets.ts'
 import { checkHealth } from './health/doctor.ts'
+import { failOverLink, promoteLink, reverseLink } from './links/change-sides.ts'
+import { acknowledgeIncidents, createLink, deleteLink, pauseLink, resumeLink } from './links/manage.ts'
+import { describeLinks } from './links/status.ts'
 import { describeBalance } from './moves/balance.ts'
 import { cancelReassignment, startReassignment } from './moves/reassign.ts'
 import type { Operation } from './operation.ts'
@@ -29,6 +33,7 @@ import { describeTopic } from './topics/describe.ts'
 import { listTopics } from './topics/list.ts'
 import { trimTopic } from './topics/trim.ts'
 import { abortTransaction } from './transactions/abort.ts'
+import { describeTransaction } from './transactions/describe.ts'
 import { listTransactions } from './transactions/list.ts'
 import { addUser } from './users/add.ts'
 import { listUsers } from './users/list.ts'
@@ -44,12 +49,14 @@ export const operations: readonly Operation[] = [
   [listAcls, addAcls, removeAcls, checkAccess],
   [listUsers, addUser, removeUser],
   [describeTier, restoreCluster],
-  [listGroups, describeGroup, describeHistory, resetOffsets, deleteGroup],
+  [createLink, describeLinks, pauseLink, resumeLink, acknowledgeIncidents, deleteLink],
+  [promoteLink, failOverLink, reverseLink],
+  [listGroups, describeGroup, describeHistory, resetOffsets, deleteOffsets, deleteGroup],
   [setUpQueue, enableQueues, listDeadLetters],
   [listBrokers, drainBroker, previewDrain, describeDrain, undrainBroker, removeBroker, previewRemoval, acceptLoss],
   [describeQuorum, addVoter, removeVoter],
   [describeBalance, startReassignment, cancelReassignment],
-  [listTransactions, abortTransaction],
+  [listTransactions, describeTransaction, abortTransaction],
   [explainPartition, explainQueue, explainRecord],
   [checkHealth]
 ].flat()

@@ -5,8 +5,10 @@ export type AdminServer = Address & { readonly id: number }
 
 export interface AdminRequest {
   /** Default: GET. */
-  readonly method?: 'GET' | 'POST'
+  readonly method?: 'GET' | 'POST' | 'PUT' | 'DELETE'
   readonly url: string
+  readonly headers?: Readonly<Record<string, string>>
+  readonly body?: string | undefined
   /** Whether the route checks permissions. If so, the request must include the caller's certificate and credentials. */
   readonly needsLogin?: boolean
   readonly timeoutMs?: number | undefined

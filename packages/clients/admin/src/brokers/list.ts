@@ -1,6 +1,9 @@
+import { namesSite } from '@gregor/base'
 import { type Cluster, unlessFailed } from '@gregor/client'
+import { callAdminPort } from '../admin-port.ts'
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
+import type { Session } from '../session.ts'
 import { isDraining } from './draining.ts'
 import { type KnownBroker, knownBrokerFields, knownBrokers } from './known.ts'
 import { quorumState } from './quorum-state.ts'
@@ -24,15 +27,25 @@ export const listBrokers = operation({
         inSync: s.integer("The number of the broker's replicas that are in sync."),
         reachable: s.boolean(),
         features: s.nullable(s.record(s.integer(), 'The finalized feature levels. Null if the broker is unreachable.')),
-        draining: s.nullable(s.boolean('Null if unknown. False if the caller lacks DescribeConfigs on the cluster.'))
+        draining: s.nullable(s.boolean('Null if unknown. False if the caller lacks DescribeConfigs on the cluster.')),
+        roundTripsMs: s.nullable(
+          s.record(
+            s.number(),
+            'The round trip to each peer, by node id. Null unless racks name sites and an admin port is reachable.'
+          )
+        )
       })
     )
   }),
-  async run({ cluster }) {
+  async run(session) {
+    const { cluster } = session
     const { clusterId, brokers } = await knownBrokers(cluster)
     const { topics } = await cluster.metadata(null)
     const partitions = topics.flatMap((topic) => topic.partitions)
     const controller = (await unlessFailed(quorumState(cluster)))?.leader ?? null
+    const roundTrips = brokers.some(({ rack }) => rack !== null && namesSite(rack))
+      ? await roundTripsOf(session)
+      : undefined
     const listed = await Promise.all(
       brokers.map(async (broker) => ({
         ...broker,
@@ -40,12 +53,33 @@ export const listBrokers = operation({
         leaders: partitions.filter(({ leaderId }) => leaderId === broker.id).length,
         replicas: partitions.filter(({ replicaNodes }) => replicaNodes.includes(broker.id)).length,
         inSync: partitions.filter(({ isrNodes }) => isrNodes.includes(broker.id)).length,
-        ...(await probe(cluster, broker))
+        ...(await probe(cluster, broker)),
+        roundTripsMs: roundTrips?.get(broker.id) ?? null
       }))
     )
     return { clusterId, controller, brokers: listed }
   }
 })
+
+interface ReportedBrokers {
+  readonly brokers: readonly {
+    readonly id: number
+    /** Older versions report no round trips. */
+    readonly report: { readonly roundTrips?: readonly { readonly peer: number; readonly ms: number }[] } | null
+  }[]
+}
+
+/** The Kafka protocol has no field for round trips, so they come from an admin port. */
+async function roundTripsOf(session: Session): Promise<Map<number, Record<string, number> | undefined>> {
+  const call = { runsOn: 'any broker', url: '/console/api/brokers', timeoutMs: 2000 } as const
+  const { brokers = [] } = (await unlessFailed(callAdminPort<ReportedBrokers>(session, call)))?.body ?? {}
+  return new Map(
+    brokers.map(({ id, report }) => [
+      id,
+      report?.roundTrips && Object.fromEntries(report.roundTrips.map(({ peer, ms }) => [peer, ms]))
+    ])
+  )
+}
 
 async function probe(cluster: Cluster, broker: KnownBroker) {
   const features = (await unlessFailed(cluster.at(broker)))?.features ?? null

@@ -1,8 +1,9 @@
 import type { TopicPartition } from '@gregor/client'
 import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
-import { partitionLagFields, partitionLags } from './lag.ts'
+import { partitionLagFields, shareLags } from './lag.ts'
 import { withLagSeconds } from './lag-seconds.ts'
+import { logEnds } from './log-ends.ts'
 import type { ShareOffset } from './share-offsets.ts'
 import type { GroupMember } from './state.ts'
 
@@ -10,8 +11,10 @@ export const sharePartitionFields = {
   ...s.partitionFields,
   startOffset: s.nullable(s.integer('The first unfinished offset. Null if no member has fetched yet.')),
   endOffset: partitionLagFields.endOffset,
-  lag: s.nullable(s.integer('The number of unfinished records.')),
-  lagSeconds: s.nullable(s.integer('The age of the oldest unfinished record. 0 if there is no lag, null if unknown.'))
+  lag: s.nullable(s.integer('In a share group, the number of unfinished records.')),
+  lagSeconds: s.nullable(
+    s.integer('In a share group, the age of the oldest unfinished record. 0 if there is no lag, null if unknown.')
+  )
 }
 
 export type SharePartitionLag = s.ObjectOf<typeof sharePartitionFields>
@@ -21,9 +24,8 @@ export async function describeShareOffsets(
   session: Session,
   offsets: readonly ShareOffset[]
 ): Promise<SharePartitionLag[]> {
-  // If a partition has no unfinished records, its offset is set to Infinity, so that the partition is not read.
-  const from = offsets.map((at) => ({ ...at, offset: at.lag === 0 ? Infinity : (at.startOffset ?? Infinity) }))
-  const [lags = []] = await withLagSeconds(session, [await partitionLags(session.cluster, from)])
+  const ends = await logEnds(session.cluster, offsets)
+  const [lags = []] = await withLagSeconds(session, [shareLags(offsets, ends)], { isShare: true })
   return offsets.map(({ topic, partition, startOffset, lag }, index) => {
     const { endOffset, lagSeconds } = lags[index]!
     return { topic, partition, startOffset, endOffset, lag, lagSeconds: startOffset === null ? null : lagSeconds }

@@ -1,16 +1,17 @@
-import { byPlace, partitionText } from '@gregor/client'
+import { type Connection, partitionText } from '@gregor/client'
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
+import type { Session } from '../session.ts'
 import { committedOffsets } from './committed.ts'
 import { describeShareOffsets, membersAt, sharePartitionFields } from './describe-share.ts'
-import { type PartitionLag, partitionLagFields, partitionLags, totalLag } from './lag.ts'
+import { type PartitionLag, partitionLagFields, subscribed, totalLag } from './lag.ts'
 import { withLagSeconds } from './lag-seconds.ts'
+import { consumerLags } from './positions.ts'
 import { shareOffsets } from './share-offsets.ts'
-import { type GroupMember, groupState, groupStateFields } from './state.ts'
+import { type GroupMember, type GroupState, groupState, groupStateFields } from './state.ts'
 
 const consumerPartition = s.object({
   ...partitionLagFields,
-  committedOffset: s.nullable(s.integer()),
   member: s.nullable(s.string('The member that the partition is assigned to.'))
 })
 
@@ -19,7 +20,18 @@ type DescribedPartition = s.Infer<typeof consumerPartition>
 const sharePartition = s.object({ ...sharePartitionFields, members: s.array(s.string()) })
 
 const groupOf = <const Type extends string, Partition>(types: readonly Type[], partition: s.Schema<Partition>) =>
-  s.object({ ...groupStateFields, type: s.oneOf(types), partitions: s.array(partition), totalLag: s.integer() })
+  s.object({
+    ...groupStateFields,
+    type: s.oneOf(types),
+    partitions: s.array(partition),
+    totalLag: s.integer('The sum of the known lags.'),
+    isComplete: s.boolean('False if the lag of a partition is unknown, in which case `totalLag` may be too small.'),
+    isUpperBound: s.optional(
+      s.boolean(
+        '`totalLag` includes a partition in which the position of the group is unknown, so it may be too large.'
+      )
+    )
+  })
 
 export const describeGroup = operation({
   name: 'groups describe',
@@ -32,30 +44,37 @@ export const describeGroup = operation({
   async run(session, { group }) {
     const { cluster, pause } = session
     const coordinator = await cluster.coordinator(group, pause)
-    const state = await groupState(coordinator, group)
+    const found = await groupState(coordinator, group)
+    const { subscription: _, ...state } = found
     const { type, members } = state
     if (type === 'share') {
       const lags = await describeShareOffsets(session, await shareOffsets(coordinator, group))
       const partitions = lags.map((lag) => ({ ...lag, members: membersAt(members, lag).map(({ id }) => id) }))
-      return { ...state, type, partitions, totalLag: totalLag(lags) }
+      return { ...state, type, partitions, totalLag: totalLag(lags), isComplete: lags.every(isKnownShareLag) }
     }
-    const committed = await committedOffsets(coordinator, group)
-    const [lags = []] = await withLagSeconds(session, [await partitionLags(cluster, committed)])
-    return { ...state, type, partitions: withMembers(lags, members), totalLag: totalLag(lags) }
+    const [lags = []] = await withLagSeconds(session, [(await lagsOfGroup(session, coordinator, found)).lags])
+    const isComplete = subscribed(lags).every(({ lag }) => lag !== null)
+    const bound = lags.some(({ isUpperBound }) => isUpperBound) && { isUpperBound: true }
+    return { ...state, type, partitions: withMembers(lags, members), totalLag: totalLag(lags), isComplete, ...bound }
   }
 })
 
-const withoutOffset = { committedOffset: null, endOffset: null, stableOffset: null, lag: null, lagSeconds: null }
+/** A partition that no member has fetched yet has no lag, which matters only if the partition has records. */
+const isKnownShareLag = ({ lag, endOffset }: Pick<PartitionLag, 'lag' | 'endOffset'>): boolean =>
+  lag !== null || endOffset === 0
+
+/** Returns the lag in records of a group that is not a share group. */
+export async function lagsOfGroup(session: Session, coordinator: Connection, { id, subscription }: GroupState) {
+  const committed = await committedOffsets(coordinator, id)
+  const group = { id, committed, subscribes: false, topics: undefined, ...subscription }
+  const { lags, ends } = await consumerLags(session, [group])
+  return { lags: lags[0]!, ends }
+}
 
 export function withMembers(lags: readonly PartitionLag[], members: readonly GroupMember[]): DescribedPartition[] {
-  const described = new Map<string, DescribedPartition>(
-    lags.map((lag) => [partitionText(lag), { ...lag, member: null }])
-  )
+  const owners = new Map<string, string>()
   for (const { id, assignment } of members)
     for (const { topic, partitions } of assignment)
-      for (const partition of partitions) {
-        const name = partitionText({ topic, partition })
-        described.set(name, { topic, partition, ...withoutOffset, ...described.get(name), member: id })
-      }
-  return [...described.values()].toSorted(byPlace)
+      for (const partition of partitions) owners.set(partitionText({ topic, partition }), id)
+  return lags.map((lag) => ({ ...lag, member: owners.get(partitionText(lag)) ?? null }))
 }

@@ -1,12 +1,14 @@
-import { atLeaders, type Cluster, type FetchedRecords, listOffsets, logPlace, partitionText } from '@gregor/client'
+import { atLeaders, type Cluster, type FetchedRecords, partitionText } from '@gregor/client'
 import type { Session } from '../session.ts'
-import { distinct, isBehind, type PartitionLag } from './lag.ts'
+import { isBehind, type PartitionLag, unreadOffset } from './lag.ts'
 import { mapInSlices } from './map-in-slices.ts'
 import { firstTimestamp, recordsAt } from './records-at.ts'
 
-/** Caches the timestamp of the oldest unread record at each position, or Infinity if only markers remain. */
+/** Caches the timestamp of the oldest unread record at each position, or Infinity if no record remains. */
 export interface UnreadTimes {
   get(lag: PartitionLag): number | undefined
+  /** Whether the cached record may have been removed since. Its timestamp is used until it has been read again. */
+  isStale(lag: PartitionLag): boolean
   set(lag: PartitionLag, timeMs: number): void
 }
 
@@ -14,13 +16,15 @@ export interface LagSecondsOptions {
   readonly cache?: UnreadTimes
   /** Returns the time at which the first record started waiting. Defaults to the record's timestamp. */
   readonly timeOf?: (records: FetchedRecords) => number
+  /** Share groups receive aborted records by default, so such records count for them. */
+  readonly isShare?: boolean
   readonly mayRead?: (topic: string) => boolean
   /** One batch is read per position. Once a limit is reached, `lagSeconds` is null for the remaining positions. */
   readonly readsMax?: number
   readonly bytesMax?: number
 }
 
-export const positionText = (lag: PartitionLag): string => `${partitionText(lag)}@${lag.committedOffset}`
+export const positionText = (lag: PartitionLag): string => `${partitionText(lag)}@${unreadOffset(lag)}`
 
 export async function withLagSeconds(
   session: Pick<Session, 'cluster' | 'clock' | 'pause'>,
@@ -29,9 +33,11 @@ export async function withLagSeconds(
 ): Promise<PartitionLag[][]> {
   const { cache, mayRead = () => true, readsMax = Infinity } = options
   const isWanted = (lag: PartitionLag): boolean => isBehind(lag) && mayRead(lag.topic)
-  const unknown = await mapInSlices(session, groups, (lags) =>
-    lags.filter((lag) => isWanted(lag) && cache?.get(lag) === undefined).sort(largestFirst)
-  )
+  const unknown = await mapInSlices(session, groups, (lags) => {
+    const wanted = lags.filter(isWanted)
+    const uncached = wanted.filter((lag) => cache?.get(lag) === undefined).sort(largestFirst)
+    return [...uncached, ...wanted.filter((lag) => cache?.isStale(lag))]
+  })
   const read = await readTimes(session.cluster, positionsToRead(unknown, readsMax), options)
   const nowMs = session.clock.wallMs()
   return mapInSlices(session, groups, (lags) =>
@@ -60,15 +66,15 @@ async function readTimes(
   lags: readonly PartitionLag[],
   options: LagSecondsOptions
 ): Promise<ReadonlyMap<string, number>> {
-  const { cache, bytesMax = Infinity, timeOf = firstTimestamp } = options
+  const { cache, bytesMax = Infinity, timeOf = firstTimestamp, isShare = false } = options
   const times = new Map<string, number>()
   let bytesLeft = bytesMax
   await atLeaders(cluster, lags, async (leader, led) => {
-    const starts = await listOffsets(cluster, distinct(led), logPlace.earliest)
     for (const lag of led) {
       if (bytesLeft <= 0) return
-      const offset = Math.max(lag.committedOffset, starts.get(partitionText(lag))?.offset ?? 0)
-      const records = await recordsAt(leader, { ...lag, offset })
+      const { stableOffset } = lag
+      const readCommitted = isShare || stableOffset === null ? undefined : { stableOffset }
+      const records = await recordsAt(leader, { ...lag, offset: unreadOffset(lag) }, readCommitted)
       if (records === undefined) continue
       if (records !== 'end') bytesLeft -= records.bytes.length
       const timestamp = records === 'end' ? Infinity : timeOf(records)

@@ -1,7 +1,8 @@
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
 import { listedGroupFields } from './all-groups.ts'
-import { groupLags, totalLag } from './lag.ts'
+import { groupLags } from './group-lags.ts'
+import { totalLag } from './lag.ts'
 
 export const listGroups = operation({
   name: 'groups list',
@@ -11,16 +12,25 @@ export const listGroups = operation({
   input: s.object({}),
   result: s.object({
     groups: s.array(
-      s.object({ ...listedGroupFields, lag: s.nullable(s.integer('Null unless the lag of every partition is known.')) })
+      s.object({
+        ...listedGroupFields,
+        lag: s.nullable(s.integer('Null unless the lag of every partition is known.')),
+        isLagUnknown: s.optional(s.boolean('The offsets of the group or the end of a partition could not be read.')),
+        isUpperBound: s.optional(
+          s.boolean('The lag includes a partition in which the position of the group is unknown.')
+        )
+      })
     ),
     missing: s.array(s.string(), 'One error message for each coordinator that did not respond.')
   }),
   async run(session) {
     const { groups, unlisted } = await groupLags(session)
     return {
-      groups: groups.map(({ partitions, isComplete, ...group }) => ({
+      groups: groups.map(({ partitions, isComplete, isLagUnknown, ...group }) => ({
         ...group,
-        lag: isComplete ? totalLag(partitions) : null
+        lag: isComplete ? totalLag(partitions) : null,
+        ...(isLagUnknown && { isLagUnknown: true }),
+        ...(isComplete && partitions.some(({ isUpperBound }) => isUpperBound) && { isUpperBound: true })
       })),
       missing: unlisted
     }

@@ -1,48 +1,47 @@
 import { type Connection, type FetchedRecords, type FetchPosition, fetchRecords } from '@gregor/client'
-import { ErrorCode, type KafkaRecord, recordsOf } from '@gregor/protocol'
+import { ErrorCode, firstRecordFrom, firstTimestampFrom, type KafkaRecord } from '@gregor/protocol'
 
-/** The first record may be preceded by transaction markers, and each marker may require a separate read. */
-const READS_MAX = 3
-const DECOMPRESSED_BYTES_MAX = 2 << 20
+/** The sizes of successive reads. Markers and aborted batches may precede the first record. */
+const READ_BYTES = [1024, 16 << 10, 256 << 10, 1 << 20, 1 << 20]
 
-/** Reads the first batch at an offset. Returns 'end' if only transaction markers remain, or undefined on failure. */
+/**
+ * Reads the first batch that has a record at or after an offset. Returns 'end' if no record remains, or undefined on
+ * failure. With `readCommitted`, aborted records are skipped, and the log ends at `stableOffset`.
+ */
 export async function recordsAt(
   leader: Connection,
-  position: FetchPosition
+  position: FetchPosition,
+  readCommitted?: { readonly stableOffset: number }
 ): Promise<FetchedRecords | 'end' | undefined> {
   let { offset } = position
-  for (let read = 0; read < READS_MAX; read++) {
+  for (const bytesMax of READ_BYTES) {
+    const options = { waitMs: 0, bytesMax, readCommitted: readCommitted !== undefined }
     // Fetch one partition at a time, because only the first partition in a fetch may exceed the size limit.
-    const [fetched] = await fetchRecords(leader, [{ ...position, offset }], { waitMs: 0, bytesMax: 1024 })
+    const [fetched] = await fetchRecords(leader, [{ ...position, offset }], options)
     if (fetched?.errorCode !== ErrorCode.NONE) return undefined
-    if (fetched.records.batches.length > 0) return fetched.records
-    if (fetched.nextOffset >= fetched.highWatermark) return 'end'
+    if (timestampIn(fetched.records) !== undefined) return fetched.records
+    if (fetched.nextOffset >= (readCommitted?.stableOffset ?? fetched.highWatermark)) return 'end'
     offset = fetched.nextOffset
   }
   return undefined
 }
 
-/**
- * Returns undefined if the batch is too large to decompress. The decompressed size is limited because this code may run
- * inside a broker.
- */
+/** Returns undefined if the batch is too large to decompress. */
 export function firstRecord({ bytes, batches, fromOffset }: FetchedRecords): KafkaRecord | undefined {
-  try {
-    for (const { position: at } of batches)
-      for (const record of recordsOf(bytes, { at, decompressedBytesMax: DECOMPRESSED_BYTES_MAX }))
-        if (record.offset >= fromOffset) return record
-  } catch {
-    // The caller can still use the timestamp in the batch header.
+  for (const batch of batches) {
+    const record = firstRecordFrom(bytes, batch, fromOffset)
+    if (record !== undefined) return record === 'unreadable' ? undefined : record
   }
   return undefined
 }
 
-/**
- * Returns a negative number if the record has no timestamp. The result may be off by up to a second, which avoids
- * decompressing most batches.
- */
-export function firstTimestamp(records: FetchedRecords): number {
-  const { baseTimestamp, maxTimestamp } = records.batches[0]!
-  if (Math.abs(maxTimestamp - baseTimestamp) < 1000) return maxTimestamp
-  return firstRecord(records)?.timestamp ?? maxTimestamp
+/** Returns a negative number if the record has no timestamp. The result may be off by up to a second. */
+export const firstTimestamp = (records: FetchedRecords): number => timestampIn(records) ?? -1
+
+function timestampIn({ bytes, batches, fromOffset }: FetchedRecords): number | undefined {
+  for (const batch of batches) {
+    const timestamp = firstTimestampFrom(bytes, batch, fromOffset)
+    if (timestamp !== undefined) return timestamp
+  }
+  return undefined
 }

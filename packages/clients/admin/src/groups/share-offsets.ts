@@ -9,8 +9,9 @@ import {
   partitionText,
   type TopicPartition
 } from '@gregor/client'
-import { ErrorCode } from '@gregor/protocol'
+import { ErrorCode, isRedriveGroup } from '@gregor/protocol'
 import { AlterShareGroupOffsetsApi } from '@gregor/protocol/messages/alter-share-group-offsets'
+import { DeleteShareGroupOffsetsApi } from '@gregor/protocol/messages/delete-share-group-offsets'
 import { DescribeShareGroupOffsetsApi } from '@gregor/protocol/messages/describe-share-group-offsets'
 import type { Session } from '../session.ts'
 
@@ -45,7 +46,9 @@ export async function offsetsOfShareGroups(coordinator: Connection, ids: readonl
         errorCode: response.errorCode
       }))
     )
-    return { group, errorCode, errorMessage, offsets: offsets.toSorted(byPlace) }
+    const isRemovedCheckpoint = (at: ShareOffset): boolean =>
+      isRedriveGroup(group) && at.startOffset === null && at.errorCode === ErrorCode.NONE
+    return { group, errorCode, errorMessage, offsets: offsets.filter((at) => !isRemovedCheckpoint(at)).sort(byPlace) }
   })
 }
 
@@ -84,6 +87,18 @@ export async function alterShareOffsets(
       ? 'the group has members: stop its workers first'
       : responseText(errorCode, errorMessage)
   throw new KafkaError(`cannot set the start offsets of group ${group}: ${why}`, { code: errorCode })
+}
+
+/** Deletes the state of a share group that has no members in the given topics. */
+export async function deleteShareOffsets(
+  coordinator: Connection,
+  group: string,
+  names: readonly string[]
+): Promise<void> {
+  const topics = names.map((topicName) => ({ topicName }))
+  const response = await coordinator.request(DeleteShareGroupOffsetsApi, { groupId: group, topics })
+  for (const { errorCode } of [response, ...response.responses])
+    checked(errorCode, `the offsets of group ${group} were not deleted`)
 }
 
 export async function setStartOffsets(

@@ -1,16 +1,13 @@
 import { checked, type Connection, KafkaError } from '@gregor/client'
-import { decodeVersioned, ErrorCode } from '@gregor/protocol'
-import {
-  ConsumerProtocolAssignmentVersions,
-  decodeConsumerProtocolAssignment
-} from '@gregor/protocol/messages/consumer-protocol-assignment'
+import { ErrorCode } from '@gregor/protocol'
 import {
   ConsumerGroupDescribeApi,
   type ConsumerGroupDescribeResponse
 } from '@gregor/protocol/messages/consumer-group-describe'
-import { DescribeGroupsApi, type DescribedGroupMember } from '@gregor/protocol/messages/describe-groups'
+import { DescribeGroupsApi } from '@gregor/protocol/messages/describe-groups'
 import { ShareGroupDescribeApi, type ShareGroupDescribeResponse } from '@gregor/protocol/messages/share-group-describe'
 import * as s from '../schema.ts'
+import { assignmentIn, classicSubscription, consumerSubscription, type Subscription } from './subscriptions.ts'
 
 export const groupMember = s.object({
   id: s.string(),
@@ -30,7 +27,10 @@ export const groupStateFields = {
   members: s.array(groupMember)
 }
 
-export type GroupState = s.ObjectOf<typeof groupStateFields>
+export type GroupState = s.ObjectOf<typeof groupStateFields> & {
+  /** Not set for share groups. */
+  readonly subscription?: Subscription
+}
 
 export async function groupState(coordinator: Connection, id: string): Promise<GroupState> {
   const group = await findAnyGroup(coordinator, id)
@@ -66,24 +66,14 @@ async function classicGroup(coordinator: Connection, id: string): Promise<GroupS
     state: group.groupState,
     type: 'classic',
     protocol: group.protocolData,
+    subscription: classicSubscription(group),
     members: group.members.map((member) => ({
       id: member.memberId,
       clientId: member.clientId,
       host: member.clientHost,
       instanceId: member.groupInstanceId,
-      assignment: group.protocolType === 'consumer' ? assignmentOf(member) : []
+      assignment: group.protocolType === 'consumer' ? assignmentIn(member.memberAssignment) : []
     }))
-  }
-}
-
-function assignmentOf({ memberAssignment }: DescribedGroupMember): GroupMember['assignment'] {
-  if (memberAssignment.length === 0) return []
-  const versionMax = ConsumerProtocolAssignmentVersions.max
-  try {
-    return decodeVersioned(decodeConsumerProtocolAssignment, memberAssignment, { versionMax }).assignedPartitions
-  } catch {
-    // These bytes may be malformed. The group leader wrote them, and the broker does not validate them.
-    return []
   }
 }
 
@@ -92,7 +82,8 @@ const describeRequest = (id: string) => ({ groupIds: [id], includeAuthorizedOper
 /** Describes a group that uses the consumer protocol of KIP-848. */
 async function consumerGroup(coordinator: Connection, id: string): Promise<GroupState | undefined> {
   const { groups } = await coordinator.request(ConsumerGroupDescribeApi, describeRequest(id))
-  return stateOf(id, 'consumer', groups[0])
+  const state = stateOf(id, 'consumer', groups[0])
+  return state && { ...state, subscription: consumerSubscription(groups[0]!) }
 }
 
 /** Returns undefined if there is no share group with this id. */

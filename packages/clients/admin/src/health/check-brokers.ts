@@ -1,7 +1,7 @@
 import { addressText, groupBy } from '@gregor/base'
 import { count, duration } from '@gregor/base/format'
+import { isDown, isUnresponsive, lostVoters } from './absence.ts'
 import { brokerSubject, type CheckResult, named, type Observation, splitAtColon } from './check.ts'
-import { isLeaderless, lostVoters } from './check-quorum.ts'
 import { type ConditionId, thresholdOf } from './conditions.ts'
 import type { BrokerFacts, BrokerProbe, BrokerStatus, Facts } from './facts.ts'
 
@@ -11,10 +11,13 @@ export const vitalsOf = ({ vitals }: Facts, broker: number) => vitals.value?.fin
 
 export const running = ({ brokers }: Facts) => brokers.filter(({ probe, fenced }) => probe.value && !fenced)
 
-/** Explains why some brokers could not be checked. Brokers that are down are reported separately. */
-export const unprobed = ({ brokers }: Facts): string | undefined =>
-  brokers.find(({ probe }) => probe.isUnknown)?.probe.failure ??
-  (brokers.some(({ probe }) => probe.value) ? undefined : 'no broker responded')
+/** Explains why some brokers could not be checked. */
+export function unprobed({ brokers }: Facts): string | undefined {
+  const silent = brokers.filter(isUnresponsive).map(({ id }) => id)
+  const unknown = brokers.find(({ probe }) => probe.isUnknown)?.probe.failure
+  if (unknown !== undefined || silent.length === 0) return brokers.length > 0 ? unknown : 'no broker is registered'
+  return `${named('broker', silent)} did not respond`
+}
 
 function statuses<Field extends keyof BrokerStatus>(facts: Facts, field: Field) {
   const read = running(facts).map(({ id, status }) => ({ id, value: status?.[field] ?? vitalsOf(facts, id)?.[field] }))
@@ -40,14 +43,20 @@ export function checkReach(facts: Facts): CheckResult {
   })
   return {
     summary: `${count(brokers.length, 'broker')} reachable`,
-    observations: [...brokers.map((broker) => absenceOf(broker, isLeaderless(facts))), ...shared],
-    unknown: brokers.find(({ probe }) => probe.isUnknown)?.probe.failure
+    observations: [...brokers.map((broker) => absenceOf(facts, broker)), ...shared],
+    unknown:
+      brokers.length < facts.brokers.length
+        ? unprobed(facts)
+        : brokers.find(({ probe }) => probe.isUnknown)?.probe.failure
   }
 }
 
-function absenceOf(broker: BrokerFacts, isMetadataStale: boolean): Observation | false {
+function absenceOf(facts: Facts, broker: BrokerFacts): Observation | false {
   const { id, fenced, probe } = broker
-  const failure = probe.isUnknown ? undefined : probe.failure
+  // Between brokers, a closed port produces a long gRPC error.
+  const failure = probe.isUnknown
+    ? undefined
+    : probe.failure?.replace(/.*ECONNREFUSED ([^\s]*\d).*/s, 'nothing listens at $1')
   const name = `broker ${id} at ${addressText(broker)}`
   const common = { ...about(id), sinceMs: fenced ? broker.fencedMs : undefined }
   if (failure === undefined) {
@@ -55,13 +64,22 @@ function absenceOf(broker: BrokerFacts, isMetadataStale: boolean): Observation |
     const todo = `if broker ${id} is running, check its log to see whether it can reach the controllers`
     return fenced && { ...common, condition: 'broker-fenced', title: `broker ${id} is fenced`, detail, todo }
   }
-  // Without a controller, a dead broker is never fenced.
-  if (fenced || isMetadataStale) {
+  if (isDown(facts, broker)) {
     const title = `${name} ${fenced ? 'is down' : 'does not respond'}`
-    return { ...common, condition: 'broker-down', title, detail: failure, todo: `start broker ${id}` }
+    const hasTimedOut = /within \d+ ms|timed out/.test(failure)
+    const todo = hasTimedOut
+      ? `check the host and the network of broker ${id}, and restart the broker if it hangs`
+      : `start broker ${id}`
+    return { ...common, condition: 'broker-down', title, detail: failure, todo }
   }
-  const title = `${name} cannot be reached from here, although the controller considers it alive`
-  const todo = `correct advertised.listeners of broker ${id}, or check the network`
+  const { checkedBy, quorum } = facts
+  const from = checkedBy === undefined ? 'here' : `broker ${checkedBy}`
+  const title = `${name} cannot be reached from ${from}${quorum.isUnknown ? '' : ', although the controller considers it alive'}`
+  // Brokers connect to each other without using the advertised address.
+  const todo =
+    checkedBy === undefined
+      ? `correct advertised.listeners of broker ${id}, or check the network`
+      : `check the network between ${named('broker', [checkedBy, id])}`
   return { ...common, condition: 'broker-unreachable', title, detail: failure, todo }
 }
 

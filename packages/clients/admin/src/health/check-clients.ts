@@ -3,6 +3,7 @@ import { partitionText } from '@gregor/client'
 import { type CheckResult, notChecked, type Observation, partitionSubject } from './check.ts'
 import { thresholdOf } from './conditions.ts'
 import type { Facts, GroupFacts } from './facts.ts'
+import { some } from './finding.ts'
 
 /** An empty group with more lag than this is considered abandoned, so that it is not reported forever. */
 const ABANDONED_SECONDS = 86_400
@@ -25,21 +26,89 @@ export function checkGroups({ groups, nowMs }: Facts): CheckResult {
   const condition = 'group-behind'
   const todo = 'check that the consumers are running and committing; add consumers if they cannot keep up'
   const observations = behind.slice(0, NAMED_GROUPS_MAX).map((group): Observation => {
-    const { id, state, lag, lagSeconds, worst, growth, lastLoss } = group
+    const { id, state, lag, lagSeconds, worst, growth, lastLoss, isUncommitted } = group
     const title = `group ${id} is ${roughly(lagSeconds! * 1000)} behind${growth > 0 ? ', and its lag is growing' : ''}`
-    const details = [`its lag is ${plural(lag ?? 0, 'record')}`, lastLoss, state === 'Empty' && 'it has no members']
-    const detail = details.filter(Boolean).join('; ')
-    const subjects = [{ type: 'group', group: id } as const, ...(worst === null ? [] : [partitionSubject(worst)])]
-    return { condition, key: id, title, detail, todo, sinceMs: nowMs - lagSeconds! * 1000, subjects }
+    const stuck =
+      isUncommitted === true && worst !== null && `it has never committed an offset in ${partitionText(worst)}`
+    const details = [
+      `its lag is ${plural(lag ?? 0, 'record')}`,
+      stuck,
+      lastLoss,
+      state === 'Empty' && 'it has no members'
+    ]
+    return {
+      condition,
+      key: id,
+      title,
+      detail: details.filter(Boolean).join('; '),
+      todo: stuck ? 'check whether the consumer keeps failing on its first record, or does not commit' : todo,
+      sinceMs: nowMs - lagSeconds! * 1000,
+      subjects: subjectsOf(id, worst)
+    }
   })
   const rest = behind.slice(NAMED_GROUPS_MAX)
   if (rest.length > 0) {
     const title = `${plural(rest.length, 'more group is', 'more groups are')} up to ${roughly(rest[0]!.lagSeconds! * 1000)} behind`
     observations.push({ condition, todo, title, subjects: rest.map(({ id }) => ({ type: 'group', group: id })) })
   }
-  const isAgeUnknown = items.some(({ lag, lagSeconds }) => (lag ?? 0) > 0 && lagSeconds === null)
+  observations.push(...firstFew(items.flatMap(missedRecords)), ...firstFew(items.flatMap(unknownPosition)))
+  const unmeasured = items.filter(
+    ({ lag, lagSeconds, unmeasured = 0 }) => unmeasured > 0 || ((lag ?? 0) > 0 && lagSeconds === null)
+  )
+  const unknown =
+    unmeasured.length === 0
+      ? missing[0]
+      : `the lag or the age of some unread records is unknown for ${some(unmeasured.map(({ id }) => `group ${id}`))}`
   const summary = items.length === 0 ? 'none yet' : `${plural(items.length, 'group')}, none is falling behind`
-  return { summary, observations, unknown: isAgeUnknown ? 'the age of some unread records is unknown' : missing[0] }
+  return { summary, observations, unknown }
+}
+
+const subjectsOf = (group: string, partition: GroupFacts['worst']): Observation['subjects'] => [
+  { type: 'group', group },
+  ...(partition === null ? [] : [partitionSubject(partition)])
+]
+
+/** Keeps the first observations, and merges the rest into one. Each observation must have a group as its key. */
+function firstFew(observations: readonly Observation[]): Observation[] {
+  const [next, ...others] = observations.slice(NAMED_GROUPS_MAX)
+  if (next === undefined || others.length === 0) return [...observations]
+  const title = `${next.title}, and the same applies to ${plural(others.length, 'more group')}`
+  const subjects = [next, ...others].map((observation) => observation.subjects[0]!)
+  return [...observations.slice(0, NAMED_GROUPS_MAX), { ...next, title, detail: undefined, subjects }]
+}
+
+function missedRecords({ id, state, expired = 0 }: GroupFacts): Observation[] {
+  if (expired === 0 || state === 'Empty') return []
+  return [
+    {
+      condition: 'group-missed-records',
+      key: id,
+      title: `group ${id} missed up to ${plural(expired, 'record')}`,
+      detail: 'they were deleted before the group committed an offset after them',
+      todo: 'check that the consumers keep up and commit, or increase the retention of the topic',
+      subjects: subjectsOf(id, null)
+    }
+  ]
+}
+
+/** A healthy consumer that starts at the latest offset looks the same as a stuck one, so this is not a warning. */
+function unknownPosition({ id, state, unplaced }: GroupFacts): Observation[] {
+  if (unplaced === undefined) return []
+  const { lag, lagSeconds, worst, isBeyondEnd } = unplaced
+  if (!isBeyondEnd && !isLate({ state, lagSeconds })) return []
+  const cause = isBeyondEnd ? 'its committed offset is beyond the end of the log' : 'it has no committed offset there'
+  return [
+    {
+      condition: 'not-checked',
+      key: `group ${id}`,
+      title: `the position of group ${id} is unknown`,
+      detail: `${cause}, so up to ${plural(lag ?? 0, 'record')} may be unread`,
+      todo: isBeyondEnd
+        ? 'stop the consumers, and set a valid offset with `gregor groups reset-offsets`'
+        : 'check that the consumer is not stuck, unless it starts at the latest offset and no record has arrived since',
+      subjects: subjectsOf(id, worst)
+    }
+  ]
 }
 
 export function checkTransactions({ transactions, nowMs }: Facts): CheckResult {

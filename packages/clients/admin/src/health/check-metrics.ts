@@ -1,6 +1,6 @@
 import { plural } from '@gregor/base/format'
 import { brokerSubject, type CheckResult, named, notChecked, type Observation } from './check.ts'
-import { running, vitalsOf } from './check-brokers.ts'
+import { running, unprobed, vitalsOf } from './check-brokers.ts'
 import { type ConditionId, thresholdOf } from './conditions.ts'
 import type { BrokerVitals, Facts } from './facts.ts'
 import { eventsOf, type RateName } from './history.ts'
@@ -8,14 +8,15 @@ import type { Subject } from './result.ts'
 
 /** A value to compare with the threshold of a condition. */
 type Measurement = { readonly count: number; readonly sinceMs?: number | undefined }
-type Rule = readonly [condition: ConditionId, measured: Measurement, title: string, todo: string, key?: string]
+type Rule = readonly [condition: ConditionId, measured: Measurement, title: string, todo: string, follower?: number]
 
 const percent = (ratio: number): string => `${Math.round(ratio * 100)} %`
 
 const exceeded = (rules: readonly Rule[], subject: Subject, owner: string): Observation[] =>
-  rules.flatMap(([condition, { count, sinceMs }, title, todo, key = owner]) =>
-    count > thresholdOf(condition) ? { condition, key, title, todo, sinceMs, subjects: [subject] } : []
-  )
+  rules.flatMap(([condition, { count, sinceMs }, title, todo, follower]) => {
+    const about = follower === undefined ? { key: owner } : { key: `${owner} ${follower}`, nodes: [follower] }
+    return count > thresholdOf(condition) ? { condition, ...about, title, todo, sinceMs, subjects: [subject] } : []
+  })
 
 export function checkMetrics(facts: Facts): CheckResult {
   const vitals = facts.vitals.value
@@ -26,7 +27,7 @@ export function checkMetrics(facts: Facts): CheckResult {
   ]
   const silent = running(facts).flatMap(({ id }) => (vitalsOf(facts, id) ? [] : id))
   const why = `no metrics from ${named('broker', silent)} (overloaded, or an older version)`
-  const unknown = silent.length > 0 ? why : undefined
+  const unknown = silent.length > 0 ? why : unprobed(facts)
   return { summary: 'load, latency and error rates are normal', observations, unknown }
 }
 
@@ -86,6 +87,6 @@ function brokerRules(own: BrokerVitals): Rule[] {
       "check the broker's log to find out which share group is affected and which config you need to set"],
     ...own.followerLags.map(([follower, count]): Rule => ['replica-lag', { count },
       `broker ${follower} is ${plural(count, 'record')} behind ${broker}`,
-      "if the lag does not shrink, check the follower's disk and network", `${own.id} ${follower}`])
+      "if the lag does not shrink, check the follower's disk and network", Number(follower)])
   ]
 }

@@ -3,6 +3,7 @@ import { count } from '@gregor/base/format'
 import type { TopicPartition } from '@gregor/client'
 import type { DrainStatus } from '../brokers/drain-status.ts'
 import type { Copy } from '../moves/copies.ts'
+import { isLeaderless, STALE_METADATA } from './absence.ts'
 import { brokerSubject, type CheckResult, notChecked, type Observation, partitionSubject } from './check.ts'
 import type { Facts } from './facts.ts'
 
@@ -12,7 +13,8 @@ export function checkMoves(facts: Facts): CheckResult {
   const copies = moves.flatMap((move) => (move.leader < 0 ? [] : move.copies.map((copy) => ({ ...move, ...copy }))))
   const ofTargets = Array.from(groupBy(copies, ({ broker }) => broker).values(), ofTarget)
   const summary = `${count(moves.length, 'reassignment')} in progress`
-  return { summary, observations: [...ofTargets, ...drains.map(ofDrain)] }
+  const unknown = isLeaderless(facts) ? STALE_METADATA : undefined
+  return { summary, observations: [...ofTargets, ...drains.map(ofDrain)], unknown }
 }
 
 /** Checks the new replicas on one broker. */
@@ -22,7 +24,14 @@ function ofTarget(own: readonly (Copy & TopicPartition)[]): Observation | false 
   if (blocked.length > 0) {
     const title = `broker ${broker} is down, which blocks the reassignment of ${count(blocked.length, 'partition')}`
     const todo = `start broker ${broker}, or cancel the reassignment with kafka-reassign-partitions.sh --cancel`
-    return { condition: 'move-blocked', key: broker, title, todo, subjects: blocked.map(partitionSubject) }
+    return {
+      condition: 'move-blocked',
+      key: broker,
+      nodes: [broker],
+      title,
+      todo,
+      subjects: blocked.map(partitionSubject)
+    }
   }
   const unfinished = own.filter(
     ({ state, bytes, totalBytes }) => state === 'copying' && (bytes ?? 0) < (totalBytes ?? 0)

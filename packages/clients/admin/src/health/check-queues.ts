@@ -1,6 +1,5 @@
 import { count } from '@gregor/base/format'
-import { retentionFindings, workerFindings } from '../why/queue-facts.ts'
-import { partitionFindings } from '../why/share-sentences.ts'
+import { deliveryFindings, retentionFindings } from '../why/queue-facts.ts'
 import { type CheckResult, notChecked, type Observation, splitAtColon } from './check.ts'
 import type { ConditionId } from './conditions.ts'
 import type { Facts } from './facts.ts'
@@ -21,7 +20,7 @@ export function checkQueues({ queues }: Facts): CheckResult | undefined {
     return [
       ...as('dead-letters-misconfigured', queue.deadLetterFault ? [queue.deadLetterFault] : []),
       ...as('queue-expires', retentionFindings(queue)),
-      ...as('queue-stalled', [...queue.reports.partitions.flatMap(partitionFindings), ...workerFindings(queue)])
+      ...as('queue-stalled', deliveryFindings(queue))
     ]
   })
   const unknown = [...missing, ...items.flatMap(({ reports }) => reports.missing)][0]

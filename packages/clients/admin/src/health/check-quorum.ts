@@ -1,30 +1,13 @@
 import { count, plural } from '@gregor/base/format'
 import type { QuorumState } from '../brokers/quorum-state.ts'
-import { type CheckResult, namedAre, notChecked, type Observation } from './check.ts'
+import { downBrokers, isLeaderless, isSilent, isUnresponsive, lostVoters } from './absence.ts'
+import { type CheckResult, named, namedAre, notChecked, type Observation } from './check.ts'
 import { thresholdOf } from './conditions.ts'
 import type { Facts } from './facts.ts'
 
-/** A shorter timeout is enough for a fenced broker, because it has already missed its heartbeats. */
-const FENCED_SILENT_MS = 1000
 const subjects = [{ type: 'quorum' }] as const
 
 export const recoveryHint = 'If most voters have lost their disks, see `gregor recover-quorum --help`'
-
-export const isLeaderless = ({ quorum }: Facts): boolean => !quorum.isUnknown && (quorum.value?.leader ?? -1) < 0
-
-/** Finds the voters that are running but have lost their metadata. The DescribeQuorum error message lists them. */
-export function lostVoters({ quorum }: Facts): { ids: number[]; detail: string; todo: string } | undefined {
-  const [, detail, todo] =
-    /(voters? [\d, ]+ ha(?:s|ve) lost .*?)\. (.*?)(?: \([A-Z_]+\))?$/.exec(quorum.failure ?? '') ?? []
-  return detail === undefined ? undefined : { ids: detail.match(/\d+/g)!.map(Number), detail, todo: todo! }
-}
-
-/** True if a member has not fetched from the leader recently, according to the leader's clock. */
-export function isSilent({ members }: QuorumState, id: number, isFenced: boolean): boolean {
-  const nowMs = members.find(({ role }) => role === 'leader')?.lastFetchMs ?? 0
-  const silentMs = nowMs - (members.find((member) => member.id === id)?.lastFetchMs ?? 0)
-  return silentMs > (isFenced ? FENCED_SILENT_MS : thresholdOf('voter-silent') * 1000)
-}
 
 export function checkQuorum(facts: Facts): CheckResult {
   const { value: quorum, failure } = facts.quorum
@@ -34,24 +17,29 @@ export function checkQuorum(facts: Facts): CheckResult {
       todo: `start controllers until a majority of the voters is running. ${recoveryHint}`
     }
     const title = 'the metadata quorum has no reachable leader'
-    return { summary: '', observations: [{ condition: 'no-active-controller', title, detail, todo, subjects }] }
+    const nodes = lostVoters(facts) || hasDedicatedControllers(facts) ? [] : downBrokers(facts)
+    return { summary: '', observations: [{ condition: 'no-active-controller', title, detail, todo, subjects, nodes }] }
   }
   if (quorum === undefined) return notChecked(failure)
-  const isFenced = (id: number): boolean => facts.brokers.some((broker) => broker.id === id && broker.fenced)
+  const isSuspect = (id: number): boolean =>
+    facts.brokers.some((broker) => broker.id === id && (broker.fenced || isUnresponsive(broker))) ||
+    (facts.vitals.value ?? []).some((own) => own.silentPeers?.some((peer) => id === peer || id === own.id))
   const voters = quorum.members.filter(({ role }) => role !== 'observer')
-  const following = quorum.members.filter(({ id }) => !isSilent(quorum, id, isFenced(id)))
+  const following = quorum.members.filter(({ id }) => !isSilent(quorum, id, isSuspect(id)))
   const silent = voters.filter((voter) => !following.includes(voter))
   const spare = voters.length - silent.length - Math.floor(voters.length / 2) - 1
   const silentIds = silent.map(({ id }) => id)
   const who = `${namedAre('voter', silentIds)} silent`
+  const risk = spare < 0 ? 'too few voters respond, so metadata cannot change' : 'one more failure will stop the quorum'
   const lagging = following.filter(({ lag }) => lag > thresholdOf('quorum-member-lags'))
   const observations: (Observation | false)[] = [
     silent.length > 0 && {
       ...(spare > 0
         ? { condition: 'voter-silent', title: who }
-        : { condition: 'quorum-at-risk', title: 'one more failure will stop the quorum', detail: who }),
+        : { condition: 'quorum-at-risk', title: risk, detail: who }),
       todo: `before you stop another node, check that each unresponsive voter is running and can reach node ${quorum.leader}`,
       sinceMs: Math.max(...silent.map(({ lastFetchMs }) => lastFetchMs ?? 0)) || undefined,
+      nodes: silentIds,
       subjects
     },
     ...lagging.map(({ id, lag, logEndOffset }): Observation => {
@@ -59,16 +47,61 @@ export function checkQuorum(facts: Facts): CheckResult {
       const behind = `is ${plural(lag, 'metadata entry', 'metadata entries')} behind`
       const title = `node ${id} ${logEndOffset <= 1 ? 'has not acknowledged any metadata to this leader' : behind}`
       const todo = `wait if it is catching up; otherwise check its log to see whether it can reach node ${quorum.leader}`
-      return { condition: 'quorum-member-lags', key: id, title, todo, subjects }
+      return { condition: 'quorum-member-lags', key: id, title, todo, subjects, nodes: [id] }
     }),
-    voters.length % 2 === 0 && {
-      condition: 'even-voters',
-      title: `the quorum has ${voters.length} voters`,
-      detail: `it tolerates no more failures than a quorum of ${voters.length - 1}`,
-      todo:
-        voters.length === 2 ? 'add a third voter, so that the quorum can survive one failure' : 'add or remove a voter',
-      subjects
-    }
+    missingVoter(facts, quorum) ??
+      (voters.length % 2 === 0 && {
+        condition: 'even-voters',
+        title: `the quorum has ${voters.length} voters`,
+        detail: `it tolerates no more failures than a quorum of ${voters.length - 1}`,
+        todo:
+          voters.length === 2
+            ? 'add a third voter, so that the quorum can survive one failure'
+            : 'add or remove a voter',
+        subjects
+      })
   ]
   return { summary: `leader ${quorum.leader}, ${count(voters.length, 'voter')}, ${spare} may fail`, observations }
+}
+
+const settingsOf = ({ brokers }: Facts) => brokers.flatMap(({ probe }) => probe.value?.settings ?? [])
+
+/** True if the brokers are known not to be voters, so that their failure cannot explain a lost quorum. */
+function hasDedicatedControllers(facts: Facts): boolean {
+  const settings = settingsOf(facts)
+  const isVoter = (id: number): boolean => settings.some(({ voters }) => voters.includes(id))
+  return settings.length > 0 && !settings.some(({ mayVote }) => mayVote) && !downBrokers(facts).some(isVoter)
+}
+
+/**
+ * Reports a quorum that has shrunk to fewer than three voters or to an even number. A quorum of two that nobody
+ * configured is also reported if another node could join it.
+ */
+function missingVoter(facts: Facts, { members }: QuorumState): Observation | undefined {
+  const observers = members.filter(({ role }) => role === 'observer').map(({ id }) => id)
+  const voters = members.length - observers.length
+  const configured = Math.max(0, ...settingsOf(facts).map((settings) => settings.voters.length))
+  const hasShrunk = configured > voters && (voters < 3 || voters % 2 === 0)
+  if (!hasShrunk && !(voters === 2 && configured !== 2 && observers.length > 0)) return undefined
+  const brokerOnly = facts.brokers.filter(({ probe }) => probe.value?.settings?.mayVote === false).map(({ id }) => id)
+  const candidate = observers.find((id) => !brokerOnly.includes(id))
+  const risk =
+    voters < 3 ? 'the failure of one voter stops the quorum' : `it tolerates no more failures than ${voters - 1} voters`
+  const add =
+    candidate === undefined
+      ? 'start another node with the controller role, and add it with `gregor quorum add-voter`'
+      : `run \`gregor quorum add-voter ${candidate}\`, unless node ${candidate} is still catching up`
+  return {
+    condition: 'voter-missing',
+    title: `the quorum has only ${count(voters, 'voter')}${hasShrunk ? ` instead of ${configured}` : ''}`,
+    detail:
+      observers.length === 0
+        ? risk
+        : `${risk}; ${named('node', observers)} ${observers.length === 1 ? 'does' : 'do'} not vote`,
+    todo: hasShrunk
+      ? `${add}. If the smaller quorum is intended, shorten controller.quorum.voters on all brokers`
+      : add,
+    subjects,
+    nodes: observers
+  }
 }

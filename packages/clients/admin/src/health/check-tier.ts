@@ -20,7 +20,16 @@ export function checkTier({ tier, nowMs }: Facts): CheckResult | undefined {
     const condition = kind === 'fails' ? 'bucket-fails' : 'uploads-behind'
     const title = `${what} in ${count(sum(own.map(({ partitions }) => partitions)), 'tiered partition')}`
     const subjects = own.flatMap(({ places }) => places.map(partitionSubject))
-    return { condition, key, title, detail, todo, subjects, sinceMs: nowMs - forMs }
+    return {
+      condition,
+      key,
+      title,
+      detail,
+      todo,
+      subjects,
+      nodes: own.flatMap(({ leaders = [] }) => leaders),
+      sinceMs: nowMs - forMs
+    }
   })
   const stored = size ? `${sizeText(size.bytes)} in ${count(size.partitions, 'tiered partition')}, ` : ''
   const observations = [...ofPartitions, ...ofBrokers]

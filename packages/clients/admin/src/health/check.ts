@@ -12,6 +12,8 @@ export interface Observation {
   readonly detail?: string | undefined
   readonly todo: string
   readonly subjects: readonly Subject[]
+  /** The nodes that this is about, used to link causes and consequences. Defaults to the brokers in `subjects`. */
+  readonly nodes?: readonly number[]
   readonly sinceMs?: number | undefined
 }
 

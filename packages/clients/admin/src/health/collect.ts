@@ -1,38 +1,96 @@
-import { failedLeaderLogs, KafkaError } from '@gregor/client'
+import { addressText } from '@gregor/base'
+import { type Address, failedLeaderLogs, KafkaError } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
-import { adminPort, callAdminPort } from '../admin-port.ts'
-import type { KnownBroker } from '../brokers/known.ts'
+import { callAdminPort } from '../admin-port.ts'
+import { type KnownBroker, knownBrokers } from '../brokers/known.ts'
 import { quorumState } from '../brokers/quorum-state.ts'
 import type { Session } from '../session.ts'
 import { type TierReports, tierReports } from '../tier/tier-reports.ts'
 import { tierTroubles } from '../tier/troubles.ts'
-import type { BrokerFacts, BrokerStatus, Facts, InternalFacts, TierFacts } from './facts.ts'
+import { isSilent, isUnresponsive, SUSPECT_SILENT_MS } from './absence.ts'
+import type { BrokerFacts, BrokerStatus, Fact, Facts, InternalFacts, TierFacts } from './facts.ts'
 import { sum } from './history.ts'
-import { attempt, probeBroker, readMoves, readPartitions, readQueues } from './read-facts.ts'
+import type { Prober } from './prober.ts'
+import { attempt, probeBroker, readLinks, readMoves, readPartitions, readQueues } from './read-facts.ts'
 
 export const internalFactsPath = '/console/api/health-facts'
 
 /** An HTTP date is truncated to whole seconds, so it is half a second old on average. */
 const DATE_ERROR_MS = 500
 
-/** The Kafka requests are sent one at a time, because a slow response delays all others on the same connection. */
-export async function collectFacts(session: Session, registered: readonly KnownBroker[]): Promise<Facts> {
-  const [brokers, internal] = await Promise.all([
-    Promise.all(registered.map((broker) => readBroker(session, broker))),
-    attempt(callAdminPort<InternalFacts>(session, { runsOn: 'any broker', url: internalFactsPath }).catch(explain404))
+/** How long the remaining data may take once a broker has failed to respond. That data may depend on the broker. */
+const GRACE_MS = 1500
+/** The number of other brokers that are asked for the quorum if the first broker cannot reach the controller. */
+const QUORUM_SOURCES_MAX = 4
+const RETRY_MS = 800
+const controllerLost = { failure: 'the controller has stopped responding' }
+const unfinished = { failure: 'the data did not arrive in time, because a node does not respond', isUnknown: true }
+
+/**
+ * Reads the facts concurrently. The cluster-wide facts come from a broker that reaches the active controller, because
+ * the metadata of an isolated broker is stale.
+ */
+export async function collectFacts(prober: Prober, entry: Address, registered: readonly KnownBroker[]): Promise<Facts> {
+  const direct = prober.sessionAt([entry])
+  const others = registered.filter((broker) => !broker.fenced && addressText(broker) !== addressText(entry))
+  const readQuorum = (first: Address) =>
+    attempt(prober.first([first, ...others.slice(0, QUORUM_SOURCES_MAX)], ({ cluster }) => quorumState(cluster)))
+  let [brokers, quorum] = await Promise.all([
+    Promise.all(registered.map((broker) => readBroker(direct, broker))),
+    readQuorum(entry)
   ])
-  const partitions = await attempt(readPartitions(session))
+  // If most brokers do not respond, the quorum is probably lost, and requests that need the controller would hang.
+  const isMostlyDown = brokers.filter(isUnresponsive).length * 2 > brokers.length
+  // The first requests may have gone to a controller that has been replaced since. A new controller responds at once.
+  if (quorum.failure !== undefined && !quorum.isUnknown)
+    quorum = (await prober.within(RETRY_MS, readQuorum(entry))) ?? quorum
+  // A broker that has just failed looks like a broker with a wrong address until the controller misses it.
+  for (const delayMs of [0, SUSPECT_SILENT_MS + 200]) {
+    const { address, value: state } = quorum.value ?? {}
+    const isUnexplained = (broker: BrokerFacts): boolean => isUnresponsive(broker) && !isSilent(state!, broker.id, true)
+    if (address === undefined || !brokers.some((broker) => !broker.fenced && isUnexplained(broker))) break
+    await direct.pause(delayMs)
+    const reading = readQuorum(address)
+    quorum = isMostlyDown ? ((await prober.within(GRACE_MS, reading)) ?? controllerLost) : await reading
+  }
+  const session = prober.sessionAt([quorum.value?.address ?? entry])
+  const current = (await attempt(knownBrokers(session.cluster))).value?.brokers
+  brokers = brokers.map((broker) => ({ ...broker, ...current?.find(({ id }) => id === broker.id) }))
+  const isImpaired = [quorum, ...brokers.map(({ probe }) => probe)].some((fact) => fact.failure && !fact.isUnknown)
+  const bounded = async <Value>(reading: Promise<Value>): Promise<Fact<Value>> =>
+    isImpaired ? ((await prober.within(GRACE_MS, attempt(reading))) ?? unfinished) : attempt(reading)
+  const readLogs = async () => {
+    const partitions = await attempt(readPartitions(session))
+    return { partitions, failedLogs: await bounded(failedLeaderLogs(session.cluster, partitions.value ?? [])) }
+  }
+  const readInternal = callAdminPort<InternalFacts>(session, { runsOn: 'any broker', url: internalFactsPath }).catch(
+    explain404
+  )
+  const [logs, internal, moves, queues, links, tier] = await Promise.all([
+    readLogs(),
+    isMostlyDown ? bounded(readInternal) : attempt(readInternal),
+    bounded(readMoves(session)),
+    bounded(readQueues(session)),
+    bounded(readLinks(session)),
+    brokers.some(({ probe }) => probe.value?.isTiered) ? tierReports(session, {}).then(tierFacts) : undefined
+  ])
+  // If a link has just broken, the controller has noticed by now which node it has lost.
+  if (internal.value?.body.vitals.value?.some(({ silentPeers = [] }) => silentPeers.length > 0)) {
+    const latest = await prober.within(GRACE_MS, readQuorum(entry))
+    if (latest?.value !== undefined) quorum = latest
+  }
   return {
+    ...logs,
     brokers,
-    partitions,
-    failedLogs: await attempt(failedLeaderLogs(session.cluster, partitions.value ?? [])),
-    quorum: await attempt(quorumState(session.cluster)),
-    moves: await attempt(readMoves(session)),
-    queues: await attempt(readQueues(session)),
-    tier: brokers.some(({ probe }) => probe.value?.isTiered) ? tierFacts(await tierReports(session, {})) : undefined,
+    quorum: quorum.failure === undefined ? { value: quorum.value.value } : quorum,
+    moves,
+    queues,
+    tier,
+    links,
     ...(internal.failure === undefined
       ? internal.value.body
       : { vitals: internal, groups: internal, transactions: internal }),
+    checkedBy: session.nodeId,
     nowMs: session.clock.wallMs()
   }
 }
@@ -46,13 +104,16 @@ function explain404(error: unknown): never {
 async function readBroker(session: Session, broker: KnownBroker): Promise<BrokerFacts> {
   const { clock, http } = session
   const probe = await attempt(probeBroker(session, broker))
-  const port = probe.value && (await adminPort(session.cluster, broker.id))
+  const port = probe.value?.settings?.adminPort
   if (port === undefined) return { ...broker, probe }
   // Brokers on one host may share an admin server, so `node` selects the broker.
   const get = (path: string, timeoutMs?: number) =>
     http({ ...broker, port }, { url: `${path}?node=${broker.id}`, timeoutMs }).catch(() => undefined)
   const startMs = clock.wallMs()
-  const dateMs = Date.parse((await get('/healthz', 2000))?.date ?? '')
+  const alive = await get('/healthz', 2000)
+  // A firewall may drop the packets. Each further request would then wait for its own timeout.
+  if (alive === undefined) return { ...broker, probe }
+  const dateMs = Date.parse(alive.date ?? '')
   const uncertainMs = Math.round(DATE_ERROR_MS + (clock.wallMs() - startMs) / 2)
   const aheadMs = Math.round(dateMs + DATE_ERROR_MS - (startMs + clock.wallMs()) / 2)
   const [ready, metrics] = await Promise.all([get('/readyz'), get('/metrics')])

@@ -28,18 +28,25 @@ const [problemAlert, remarkAlert] = [row(true, 'problem'), row(true, 'remark')]
 const see = (runbook: string, condition: Condition): Condition => ({ ...condition, runbook })
 
 /**
- * All conditions that `gregor doctor` and the console can report, in the order in which the console shows them. A
- * missing controller comes first, because without a controller all other data may be stale. Tests compare
- * deploy/prometheus/alerts.yml with this table.
+ * All conditions that `gregor doctor` and the console can report, most urgent first. causes.ts moves a cause ahead of
+ * its consequences. A missing controller is the most urgent, because without a controller all other data may be stale.
+ * Tests compare deploy/prometheus/alerts.yml with this table.
  */
 export const conditions = {
   'no-active-controller': problemAlert('critical', 'The metadata quorum has no reachable leader.'),
   'offline-partitions': problemAlert('critical', 'A partition has no leader.'),
   'leader-log-failed': see('log-failed', problem('critical', 'The leader of a partition cannot use its log.')),
-  'under-min-isr': problemAlert('critical', 'A partition has fewer in-sync replicas than `min.insync.replicas`.'),
+  'under-min-isr': problemAlert(
+    'critical',
+    'The in-sync replicas of a partition are below `min.insync.replicas` or `min.insync.racks`.'
+  ),
   'quorum-at-risk': see(
     'broker-down',
     problem('critical', 'Voters are not responding, and the quorum cannot tolerate another failure.')
+  ),
+  'link-down': see(
+    'broker-fenced',
+    remark('warning', 'Requests between two running brokers fail or take more than {} seconds.', 1.5, 1 / 30)
   ),
   'several-active-controllers': remarkAlert('critical', 'More than {} node acts as the controller.', 1, 1),
   'mixed-clusters': problem('critical', 'Brokers report different cluster ids.'),
@@ -48,22 +55,49 @@ export const conditions = {
   'broker-not-ready': problem('critical', 'A broker is delaying or rejecting clients because it is low on a resource.'),
   'unclean-election': remarkAlert('critical', 'An out-of-sync replica became leader in the last 15 minutes.'),
   'fetch-fails': remarkAlert('critical', 'Fetch requests keep failing on a broker.', 0, 4),
+  'site-down': see('broker-down', problem('critical', 'All brokers of a site are down or fenced.')),
   'broker-down': problemAlert('critical', 'A broker does not respond.'),
   'broker-fenced': problemAlert('critical', 'The controller has fenced a broker that may still be running.'),
   'broker-unreachable': problem('critical', 'An unfenced broker does not respond at its advertised address.'),
   'shared-address': problem('critical', 'Several brokers advertise the same address.'),
+  'migration-failed': problem('critical', "The check after a migration found differences from Kafka's files."),
+  'link-source-written': problemAlert('critical', 'The old source of a link accepts writes after a failover.'),
+  'bucket-settings-wrong': see(
+    'bucket-fails',
+    problem('critical', 'A topic is tiered, and a broker has no bucket or a different one.')
+  ),
   'voter-silent': see('broker-down', problem('warning', 'A voter has not fetched for more than {} seconds.', 5)),
+  'voter-missing': problem('warning', 'The quorum has shrunk to one voter or to an even number of voters.'),
   'brokers-disagree': problem('warning', 'Brokers report different sets of live brokers.', 0, 0.5),
-  'bucket-fails': problemAlert('warning', 'Requests to the tiered storage bucket fail.', 0, 1 / 6),
+  'bucket-fails': problemAlert('warning', 'Requests to the tiered storage bucket fail.'),
+  'bucket-settings-differ': remark(
+    'warning',
+    'No topic is tiered yet, and a broker has no bucket or a different one than others.'
+  ),
   'uploads-behind': problemAlert('warning', 'Uploads have been behind for more than {} seconds.', 1800),
+  'link-fails': problemAlert('warning', 'A link to another cluster cannot copy something.'),
+  'link-waits': see('link-behind', remark('warning', 'A link is paused, is throttled or has not caught up yet.', 0, 1)),
+  'link-behind': remarkAlert('warning', 'The recovery point of a link is above {} seconds.', 60),
+  'link-lost-records': remarkAlert('warning', 'Records of a mirror expired at the source or diverged from it.'),
   'queue-expires': problemAlert('warning', 'A queued record is older than {} times `retention.ms`.', 0.8),
   'dead-letters-misconfigured': see('dead-letters-dropped', problem('warning', 'A dead-letter topic is unusable.')),
   'dead-letters-dropped': remarkAlert('warning', 'A broker dropped dead letters in the last 15 minutes.'),
   'queue-stalled': problemAlert('warning', 'A share partition cannot deliver new records.', 0, 1),
+  'offsets-beyond-end': remark('warning', 'A group has committed an offset beyond the end of the log.'),
   'group-behind': remark('warning', 'A group is at least {} seconds behind and is not catching up.', 60),
   'transaction-hangs': remarkAlert('warning', 'A transaction has been open for {} minutes or is orphaned.', 15),
   'log-failed': remarkAlert('warning', 'A broker cannot use one of its logs.'),
   'under-replicated': problemAlert('warning', 'A partition has a replica that is out of sync.'),
+  'one-site-in-sync': see(
+    'under-replicated',
+    remark('warning', 'A partition accepts writes although all its in-sync replicas are in one site.')
+  ),
+  'voters-in-one-site': remark('warning', 'At least half of the voters are in one of several sites.'),
+  'replicas-in-few-sites': remark(
+    'warning',
+    'All replicas of a partition are in one site, or in fewer than `min.insync.racks`.'
+  ),
+  'broker-without-site': remark('warning', 'The cluster has sites, but a broker has no `broker.rack`.'),
   'move-blocked': problem('warning', 'The target broker of a reassignment is down.'),
   'drain-stuck': problem('warning', 'A draining broker has replicas that cannot be moved.'),
   'disk-low': see('disk-fills', problem('warning', 'A log directory has less than {} GiB free.', 1)),
@@ -87,10 +121,13 @@ export const conditions = {
   'mixed-versions': remark('info', 'Brokers support different API versions.'),
   'even-voters': remark('info', 'The quorum has an even number of voters.'),
   'no-spare-replica': remark('info', 'Writes with `acks=all` to a replicated partition need all of its replicas.'),
+  'one-site-suffices': remark('info', 'The replicas in one of several sites can acknowledge a write on their own.'),
+  'sites-far-apart': remark('info', 'The round trip between two sites takes more than {} ms.', 120),
   'single-replica': remark('info', 'A partition has only one replica.'),
   'move-idle': remark('info', 'The target broker of a reassignment copied no data during the check.'),
   'broker-drained': remark('info', 'A broker is drained but still registered.'),
   'queue-waits': remark('info', 'A share group is waiting for workers, acknowledgements or a transaction.'),
+  'group-missed-records': remark('info', 'Records were deleted before a running group read them.'),
   'not-checked': remark('info', 'The data for a health check could not be collected.')
 }
 

@@ -1,42 +1,51 @@
 import { partitionText } from '@gregor/client'
-import type { Infer } from '../schema.ts'
+import { linkCauses, type Unlinked } from './causes.ts'
 import type { CheckResult, Observation } from './check.ts'
 import * as brokers from './check-brokers.ts'
+import { checkBucketSettings } from './check-bucket-settings.ts'
 import { checkGroups, checkTransactions } from './check-clients.ts'
 import { checkDisks } from './check-disks.ts'
+import { checkLinks } from './check-links.ts'
+import { checkMigration, checkOffsets } from './check-lost-data.ts'
 import { checkMetrics } from './check-metrics.ts'
 import { checkMoves } from './check-moves.ts'
-import { checkPartitions } from './check-partitions.ts'
+import { checkNetwork } from './check-network.ts'
+import { checkPartitions, checkTopicAccess, missingCoordinators } from './check-partitions.ts'
 import { checkQueues } from './check-queues.ts'
 import { checkQuorum } from './check-quorum.ts'
+import { checkSites } from './check-sites.ts'
 import { checkTier } from './check-tier.ts'
 import { conditions, runbookOf } from './conditions.ts'
 import type { Facts } from './facts.ts'
 import { some } from './finding.ts'
-import type { checkSchema } from './result.ts'
-
-export type Check = Infer<typeof checkSchema>
-export type HealthFinding = Check['findings'][number]
+import type { Check } from './result.ts'
 
 const SUBJECTS_MAX = 4
 
 /** The names are part of the `--json` output. A check returns undefined if it does not apply to the cluster. */
 const checks: Readonly<Record<string, (facts: Facts) => CheckResult | undefined>> = {
   brokers: brokers.checkReach,
+  network: checkNetwork,
   agreement: brokers.checkAgreement,
   clocks: brokers.checkClocks,
   quorum: checkQuorum,
   partitions: checkPartitions,
+  topics: checkTopicAccess,
+  sites: checkSites,
   moves: checkMoves,
   disks: checkDisks,
   readiness: brokers.checkReadiness,
   queues: checkQueues,
+  settings: checkBucketSettings,
   bucket: checkTier,
+  links: checkLinks,
   certificates: brokers.checkCertificates,
   security: brokers.checkSecurity,
   metrics: checkMetrics,
   groups: checkGroups,
-  transactions: checkTransactions
+  offsets: checkOffsets,
+  transactions: checkTransactions,
+  migration: checkMigration
 }
 
 /**
@@ -50,7 +59,8 @@ const notChecked: Observation = { condition: 'not-checked', title: 'not checked'
 
 /** A caller that polls can pass `firstSeenMs` to supply a start time for findings that do not have one. */
 export function evaluate(facts: Facts, firstSeenMs = (_id: string): number => facts.nowMs): Check[] {
-  const toFinding = ({ condition, key, title, detail, todo, subjects, sinceMs }: Observation): HealthFinding => {
+  const toFinding = (observation: Observation): Unlinked => {
+    const { condition, key, title, detail, todo, subjects, sinceMs } = observation
     const { level, severity, forMinutes } = conditions[condition]
     const id = key === undefined ? condition : `${condition} ${key}`
     const names = subjects.flatMap((subject) => (subject.type === 'partition' ? partitionText(subject) : []))
@@ -58,20 +68,22 @@ export function evaluate(facts: Facts, firstSeenMs = (_id: string): number => fa
     const isPending = forMinutes > 0 && facts.nowMs - (sinceMs ?? firstSeenMs(id)) < forMinutes * 60_000
     const [first, moreSubjects] = [subjects.slice(0, SUBJECTS_MAX), Math.max(0, subjects.length - SUBJECTS_MAX)]
     const texts = { what, todo, title, detail, runbook: runbookOf(condition) }
-    return { level, ...texts, id, condition, severity, isPending, sinceMs, subjects: first, moreSubjects }
+    const nodes = observation.nodes ?? subjects.flatMap((subject) => (subject.type === 'broker' ? subject.broker : []))
+    return { level, ...texts, id, condition, severity, isPending, sinceMs, subjects: first, moreSubjects, nodes }
   }
-  return Object.entries(checks).flatMap(([name, check]) => {
+  const results = Object.entries(checks).flatMap(([name, check]) => {
     const result = check(facts)
     if (result === undefined) return []
     const findings = result.observations.filter((found) => found !== false).map(toFinding)
-    if (result.unknown !== undefined) {
-      const unknown = toFinding({ ...notChecked, key: name, detail: result.unknown })
+    const reason = missingCoordinators(facts, name) ?? result.unknown
+    if (reason !== undefined) {
+      const unknown = toFinding({ ...notChecked, key: name, detail: reason })
       findings.push(requiredChecks.has(name) ? { ...unknown, level: 'problem' } : unknown)
     }
     return { name, summary: findings.every(isAdvice) ? result.summary : null, findings }
   })
+  const link = linkCauses(results.flatMap(({ findings }) => findings))
+  return results.map((check) => ({ ...check, findings: check.findings.map(link) }))
 }
 
-export const needsAttention = ({ severity, isPending }: HealthFinding): boolean => severity !== 'info' && !isPending
-
-const isAdvice = ({ severity, condition }: HealthFinding): boolean => severity === 'info' && condition !== 'not-checked'
+const isAdvice = ({ severity, condition }: Unlinked): boolean => severity === 'info' && condition !== 'not-checked'

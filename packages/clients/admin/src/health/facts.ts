@@ -1,4 +1,6 @@
+import type { SiteRule } from '@gregor/base'
 import type { TopicPartition } from '@gregor/client'
+import type { LinkStatus } from '@gregor/link'
 import type { DrainStatus } from '../brokers/drain-status.ts'
 import type { KnownBroker } from '../brokers/known.ts'
 import type { LogDir } from '../brokers/log-dirs.ts'
@@ -16,6 +18,8 @@ export type Fact<Value> =
 
 export interface Facts extends InternalFacts {
   readonly nowMs: number
+  /** The broker that collected the facts. Undefined on the command line. */
+  readonly checkedBy?: number | undefined
   readonly brokers: readonly BrokerFacts[]
   readonly quorum: Fact<QuorumState>
   readonly partitions: Fact<readonly PartitionFacts[]>
@@ -25,6 +29,7 @@ export interface Facts extends InternalFacts {
   readonly queues: Fact<Listing<QueueFacts>>
   /** Undefined if the cluster has no tiered storage. */
   readonly tier: TierFacts | undefined
+  readonly links?: Fact<readonly LinkStatus[]> | undefined
 }
 
 /** Data that the Kafka protocol does not expose. Other Gregor versions read it over HTTP, so only ever add fields. */
@@ -33,6 +38,8 @@ export interface InternalFacts {
   readonly groups: Fact<Listing<GroupFacts>>
   /** Oldest first. */
   readonly transactions: Fact<Listing<TransactionFacts>>
+  /** True if the caller may not describe all topics. */
+  readonly hasForbiddenTopics?: boolean
 }
 
 /** A list that may be incomplete. If it is, `missing` gives the reasons. */
@@ -56,6 +63,18 @@ export interface BrokerProbe {
   readonly dirs: readonly Pick<LogDir, 'path' | 'offline' | 'usableBytes' | 'totalBytes'>[]
   readonly hasOpenNodePort: boolean
   readonly isTiered: boolean
+  /** Undefined if the caller may not read the broker's configs. */
+  readonly settings?: BrokerSettings | undefined
+}
+
+export interface BrokerSettings {
+  readonly adminPort: number | undefined
+  /** Whether the broker has the controller role. */
+  readonly mayVote: boolean
+  /** The ids in `controller.quorum.voters`. */
+  readonly voters: readonly number[]
+  /** The bucket and the prefix. Null if tiered storage is disabled. */
+  readonly bucket: string | null
 }
 
 export interface BrokerStatus {
@@ -75,6 +94,27 @@ export interface BrokerVitals extends BrokerStatus, RecentHistory {
   /** The average time to commit a metadata change. */
   readonly commitMs: number
   readonly followerLags: readonly (readonly [follower: string, records: number])[]
+  /** The unfenced brokers that did not respond to this broker. Older versions omit this field and the following ones. */
+  readonly silentPeers?: readonly number[]
+  /** The longest time since one of `silentPeers` first failed to respond. */
+  readonly silentForMs?: number
+  readonly hasTieredTopics?: boolean
+  readonly roundTrips?: readonly (readonly [peer: number, ms: number])[]
+  /** The brokers that had no bucket settings when they last registered. */
+  readonly brokersWithoutBucket?: readonly number[]
+  /** Absent unless the broker was migrated from Kafka. */
+  readonly migration?: MigrationFacts | undefined
+}
+
+/** Contains only counts, because the differences name topics and groups that the caller may not be allowed to see. */
+interface MigrationFacts {
+  readonly differences: number
+  /** The number of differences that concern a committed offset. */
+  readonly lostOffsets: number
+  /** The number of logs that have not been checked yet. */
+  readonly pending: number
+  /** The file that lists the differences. */
+  readonly file: string
 }
 
 export interface PartitionFacts extends TopicPartition {
@@ -84,6 +124,11 @@ export interface PartitionFacts extends TopicPartition {
   /** The number of replicas that should be in sync. Replicas that are being added by a reassignment do not count. */
   readonly required: number
   readonly minIsr: number
+  /** The topic's `min.insync.racks`, and what it requires of this partition. */
+  readonly minSites?: number
+  readonly sites?: SiteRule | undefined
+  /** True if a failed replica cannot leave the ISR, because there is no controller. */
+  readonly isIsrStuck?: boolean
   /** When the partition stopped being fully replicated, and when it last lost either a replica or its leader. */
   readonly onset?: { readonly lackingMs?: number; readonly worseMs?: number } | undefined
 }
@@ -102,8 +147,18 @@ export interface GroupFacts {
   readonly worst: TopicPartition | null
   /** The recent change in lag, as a number of records. */
   readonly growth: number
+  /** The first partition in which the committed offset is beyond the end of the log. */
+  readonly beyondEnd?: (TopicPartition & { readonly committedOffset: number; readonly endOffset: number }) | undefined
   /** Describes the last member that left the group. */
   readonly lastLoss?: string | undefined
+  /** True if the group has never committed an offset in the worst partition. */
+  readonly isUncommitted?: boolean
+  /** The number of partitions in which the lag or its age could not be read. */
+  readonly unmeasured?: number
+  /** The number of records that were deleted before the group read them. */
+  readonly expired?: number
+  /** Describes the partitions in which the group's position is unknown. They do not count in `lag` and `lagSeconds`. */
+  readonly unplaced?: Pick<GroupFacts, 'lag' | 'lagSeconds' | 'worst'> & { readonly isBeyondEnd: boolean }
 }
 
 export interface TransactionFacts {

@@ -1,26 +1,37 @@
 // These functions read their data through Kafka requests, so they work both in the CLI and inside a broker.
 import { Semaphore } from '@gregor/base'
-import { ifAllowed, KafkaError, partitionText } from '@gregor/client'
+import { type Connection, ifAllowed, KafkaError, partitionText } from '@gregor/client'
+import type { LinkStatus } from '@gregor/link'
+import { gregorVersion, LINK_LEVEL } from '@gregor/metadata'
+import { isRedriveGroup } from '@gregor/protocol'
 import { DescribeClusterApi } from '@gregor/protocol/messages/describe-cluster'
-import { brokerValues } from '../brokers/broker-values.ts'
+import { DescribeConfigsApi } from '@gregor/protocol/messages/describe-configs'
 import { drainStatus } from '../brokers/drain-status.ts'
 import { isDraining } from '../brokers/draining.ts'
 import { type KnownBroker, knownBrokers } from '../brokers/known.ts'
-import { configsOf } from '../configs/resources.ts'
+import { configsOf, requestName } from '../configs/resources.ts'
 import { allGroups } from '../groups/all-groups.ts'
 import { logDirsOf } from '../brokers/log-dirs.ts'
+import { callLinks } from '../links/call.ts'
 import { progressOf } from '../moves/copies.ts'
 import { metadataWithMoves, movingPartitions, requiredReplicas } from '../moves/moves.ts'
-import { isRedriveGroup } from '../queues/dead-letter-reader.ts'
+import { siteRules } from '../moves/site-rule.ts'
 import type { Session } from '../session.ts'
 import { queueFacts } from '../why/queue-facts.ts'
-import type { BrokerProbe, Fact, PartitionFacts } from './facts.ts'
+import type { BrokerProbe, BrokerSettings, Fact, PartitionFacts } from './facts.ts'
 import { hasOpenNodePort, securityKeys } from './node-security.ts'
 
 /** How long to observe reassignments to see whether they are making progress. */
 const WATCH_MS = 2000
 const CONCURRENT_QUEUES_MAX = 8
 const tieredKey = 'remote.log.storage.system.enable'
+const settingKeys = [
+  'admin.port',
+  'process.roles',
+  'controller.quorum.voters',
+  'gregor.tier.bucket',
+  'gregor.tier.prefix'
+]
 
 /** If an expected failure occurs, returns a result that marks the data as unavailable. */
 export async function attempt<Value>(reading: Promise<Value>): Promise<Fact<Value>> {
@@ -36,27 +47,53 @@ export async function attempt<Value>(reading: Promise<Value>): Promise<Fact<Valu
 export async function probeBroker({ cluster }: Session, broker: KnownBroker): Promise<BrokerProbe> {
   const connection = await cluster.at(broker)
   const seen = await connection.request(DescribeClusterApi, { includeClusterAuthorizedOperations: false })
-  const configs = await brokerValues(cluster, broker.id, [...securityKeys, tieredKey])
+  const configs = await ownConfigs(connection, broker.id)
   return {
     clusterId: seen.clusterId,
     liveBrokers: seen.brokers.map(({ brokerId }) => brokerId).toSorted((a, b) => a - b),
     apis: JSON.stringify([...connection.served].toSorted(([a], [b]) => a - b)),
     dirs: await logDirsOf(connection, []),
     hasOpenNodePort: hasOpenNodePort(configs),
-    isTiered: configs.get(tieredKey) === 'true'
+    isTiered: configs.get(tieredKey) === 'true',
+    settings: configs.size === 0 ? undefined : settingsIn(configs)
+  }
+}
+
+/** Asks the broker directly, so that this also works for a fenced broker. The result is empty if the request is denied. */
+async function ownConfigs(connection: Connection, id: number): Promise<ReadonlyMap<string, string>> {
+  const configurationKeys = [...securityKeys, ...settingKeys, tieredKey]
+  const resources = [{ ...requestName({ kind: 'broker', name: String(id) }), configurationKeys }]
+  const { results } = await connection.request(DescribeConfigsApi, { resources })
+  return new Map(results[0]?.configs.map(({ name, value }) => [name, value ?? '']))
+}
+
+function settingsIn(configs: ReadonlyMap<string, string>): BrokerSettings {
+  const valueOf = (key: string): string => configs.get(key) ?? ''
+  const place = `${valueOf('gregor.tier.bucket')}/${valueOf('gregor.tier.prefix')}`.split('/').filter(Boolean).join('/')
+  return {
+    adminPort: Number(valueOf('admin.port')) > 0 ? Number(valueOf('admin.port')) : undefined,
+    mayVote: valueOf('process.roles').includes('controller'),
+    voters: Array.from(valueOf('controller.quorum.voters').matchAll(/(\d+)@/g), ([, id]) => Number(id)),
+    bucket: valueOf(tieredKey) === 'true' ? place : null
   }
 }
 
 export async function readPartitions({ cluster }: Session): Promise<PartitionFacts[]> {
   const { topics, moves } = await metadataWithMoves(cluster)
   const resources = topics.map(({ name }) => ({ kind: 'topic' as const, name: name ?? '' }))
-  const configs = await configsOf(cluster, resources, ['min.insync.replicas'])
+  const configs = await configsOf(cluster, resources, ['min.insync.replicas', 'min.insync.racks'])
+  const valueOf = (topic: string | null, key: string): number =>
+    Number(configs.get(`topic ${topic}`)?.find(({ name }) => name === key)?.value ?? 1)
+  const needsRacks = topics.some(({ name }) => valueOf(name, 'min.insync.racks') > 1)
+  const ruleOf = siteRules(needsRacks ? (await knownBrokers(cluster)).brokers : [])
   return topics.flatMap(({ name, partitions }) =>
     partitions.map(({ partitionIndex: partition, leaderId: leader, replicaNodes: replicas, isrNodes: isr }) => {
       const topic = name ?? ''
-      const required = requiredReplicas(replicas, moves.get(partitionText({ topic, partition })))
-      const minIsr = Number(configs.get(`topic ${topic}`)?.[0]?.value ?? 1)
-      return { topic, partition, leader, replicas, isr, required, minIsr }
+      const move = moves.get(partitionText({ topic, partition }))
+      const required = requiredReplicas(replicas, move)
+      const [minIsr, minSites] = [valueOf(topic, 'min.insync.replicas'), valueOf(topic, 'min.insync.racks')]
+      const ofSites = minSites > 1 && { minSites, sites: ruleOf(minSites, replicas, move) }
+      return { topic, partition, leader, replicas, isr, required, minIsr, ...ofSites }
     })
   )
 }
@@ -72,9 +109,18 @@ export async function readMoves(session: Session) {
 }
 
 export async function readQueues(session: Session) {
-  const { groups } = await allGroups(session.cluster)
+  const { groups, missing: unlisted } = await allGroups(session.cluster)
   const queues = groups.filter(({ id, type }) => type === 'share' && !isRedriveGroup(id))
   const permits = new Semaphore(CONCURRENT_QUEUES_MAX)
   const read = await Promise.all(queues.map(({ id }) => permits.run(() => attempt(queueFacts(session, { group: id })))))
-  return { items: read.flatMap(({ value }) => value ?? []), missing: read.flatMap(({ failure }) => failure ?? []) }
+  return {
+    items: read.flatMap(({ value }) => value ?? []),
+    missing: [...unlisted, ...read.flatMap(({ failure }) => failure ?? [])]
+  }
+}
+
+/** A cluster below the feature level of links has none, and its brokers may not have the route. */
+export async function readLinks(session: Session): Promise<readonly LinkStatus[]> {
+  const level = (await session.cluster.any()).features[gregorVersion.name] ?? 0
+  return level < LINK_LEVEL ? [] : (await callLinks(session, 'status', {})).links
 }

@@ -5,6 +5,7 @@ const subject = s.union([
   s.object({ type: s.oneOf(['partition']), ...s.partitionFields }),
   s.object({ type: s.oneOf(['group']), group: s.string() }),
   s.object({ type: s.oneOf(['broker']), broker: s.integer() }),
+  s.object({ type: s.oneOf(['link']), link: s.string() }),
   s.object({ type: s.oneOf(['quorum', 'transactions']) })
 ])
 
@@ -23,16 +24,25 @@ const finding = s.object({
   sinceMs: s.optional(s.number('The time at which the condition began, if known.')),
   runbook: s.nullable(s.string('The name of a page in docs/runbooks.')),
   subjects: s.array(subject, 'The first few affected resources.'),
-  moreSubjects: s.integer('The number of affected resources that are not listed.')
+  moreSubjects: s.integer('The number of affected resources that are not listed.'),
+  causedBy: s.array(
+    s.string(),
+    'The ids of the findings that explain this one. Empty if this finding is a cause itself.'
+  ),
+  incident: s.string('The id of the first cause. A cause and all its consequences have the same value.')
 })
 
-export const checkSchema = s.object({
+export type HealthFinding = s.Infer<typeof finding>
+
+const checkSchema = s.object({
   name: s.string(),
   summary: s.nullable(
     s.string('A description of what the check verified. Null if the check did not pass or is incomplete.')
   ),
   findings: s.array(finding)
 })
+
+export type Check = s.Infer<typeof checkSchema>
 
 const broker = s.object({
   ...knownBrokerFields,
@@ -44,6 +54,8 @@ const broker = s.object({
 export const healthSchema = s.object({
   clusterId: s.string(),
   healthy: s.boolean('False if any finding is a problem.'),
+  complete: s.boolean('False if any check is incomplete. The cluster may then have problems that were not found.'),
+  findings: s.array(finding, 'The findings of all checks, most urgent first. Each cause precedes its consequences.'),
   checks: s.array(checkSchema),
   brokers: s.array(broker)
 })

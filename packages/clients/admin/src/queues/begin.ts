@@ -13,13 +13,13 @@ import type { Session } from '../session.ts'
 import { applyConfigs } from '../configs/alter.ts'
 import { setStartOffsets, shareOffsets } from '../groups/share-offsets.ts'
 import { findAnyGroup } from '../groups/state.ts'
-import { offsetResetKey, partitionsOfQueue, type Queue, settingsOf } from './queue.ts'
+import { isolationKey, offsetResetKey, partitionsOfQueue, type Queue, settingsOf } from './queue.ts'
 import { requireShareGroups } from './share-level.ts'
 
 /**
  * Makes the group start at the oldest record, unless the group has its own share.auto.offset.reset. Call this before a
  * worker joins. By default, a share group starts at the end of a partition, so it would skip the jobs that are already
- * waiting.
+ * waiting. A new group is also configured to skip the jobs of aborted transactions.
  */
 export async function beginAtEarliest(session: Session, queue: Queue): Promise<void> {
   const { cluster, pause, remark } = session
@@ -30,10 +30,11 @@ export async function beginAtEarliest(session: Session, queue: Queue): Promise<v
   const fresh = await partitionsWithoutStart(session, coordinator, queue)
   if (fresh.length === 0) return
   const resource = { kind: 'group', name: group } as const
-  const setting = (await ifAllowed(settingsOf(cluster, resource)))?.get(offsetResetKey)
-  if (setting?.source === 'group') return
+  const settings = await ifAllowed(settingsOf(cluster, resource))
+  if (settings?.get(offsetResetKey)?.source === 'group') return
+  const isolation = settings?.get(isolationKey)?.source === 'default' ? { [isolationKey]: 'read_committed' } : {}
   // Setting the config also covers partitions that are added later, but a worker may not have permission to set it.
-  const change = { set: { [offsetResetKey]: 'earliest' }, unset: [] }
+  const change = { set: { [offsetResetKey]: 'earliest', ...isolation }, unset: [] }
   const isSet = isNew && (await ifAllowed(applyConfigs(session, resource, change).then(() => true))) === true
   if ((await startAtOldest(session, group, fresh)) || isSet) return
   // Another worker joined first, and may already have set the start offsets.

@@ -10,20 +10,14 @@ import {
   retry,
   type TopicPartition
 } from '@gregor/client'
+import { type KafkaRecord, redriveGroupOf } from '@gregor/protocol'
 import type { Session } from '../session.ts'
 import { offsetsByPartition } from '../groups/committed.ts'
 import { setStartOffsets, shareStarts } from '../groups/share-offsets.ts'
 import { findShareGroup, unknownGroup } from '../groups/state.ts'
 import { type DeadLetter, letterOf } from './letters.ts'
-import { deadLetterTopicIn, findPartitions, settingsOf } from './queue.ts'
-
-/**
- * Returns the name of a queue's redrive group, which is a share group with no members. The group's start offsets track
- * which of the queue's dead letters have been resent. A consumer group would not work here, because its offsets expire.
- * The same dead letters would then be resent a second time.
- */
-const redriveGroupOf = (group: string): string => `${group}.redrive`
-export const isRedriveGroup = (group: string): boolean => group.endsWith(redriveGroupOf(''))
+import { deadLetterTopicIn, findPartitions, recordText, settingsOf } from './queue.ts'
+import { markedOffset } from './redrive-markers.ts'
 
 /** Reads the dead letters that a group had when the reader was opened. The topic may be shared with other groups. */
 export class DeadLetterReader {
@@ -35,6 +29,8 @@ export class DeadLetterReader {
   #starts: readonly FetchPosition[] = []
   #ends: ReadonlyMap<string, number> = new Map()
   #marks: ReadonlyMap<string, number> = new Map()
+  /** The positions of the dead letters that were resent individually. See `redriveMarker`. */
+  readonly #marked = new Set<string>()
 
   private constructor(session: Session, group: string, topic: string) {
     this.#session = session
@@ -59,27 +55,38 @@ export class DeadLetterReader {
   }
 
   wasRedriven({ place }: DeadLetter): boolean {
-    return place.offset < (this.#marks.get(partitionText(place)) ?? 0)
+    return place.offset < (this.#marks.get(partitionText(place)) ?? 0) || this.#marked.has(recordText(place))
   }
 
   /** Yields the dead letters in offset order within each partition. */
   async *letters({ withRedriven }: { readonly withRedriven: boolean }): AsyncGenerator<DeadLetter> {
+    for await (const { place, records } of this.#read(withRedriven))
+      for (const record of records) {
+        const letter = letterOf(place, record)
+        if (letter?.group === this.group && (withRedriven || !this.wasRedriven(letter))) yield letter
+      }
+  }
+
+  async *#read(withRedriven: boolean): AsyncGenerator<{ place: TopicPartition; records: Iterable<KafkaRecord> }> {
     const from = this.#starts.map((start) => ({
       ...start,
       offset: Math.max(start.offset, withRedriven ? 0 : (this.#marks.get(partitionText(start)) ?? 0))
     }))
     const endOf = (place: TopicPartition): number => this.#ends.get(partitionText(place))!
     for await (const { place, records } of new Consumer(this.#session, { endOf }).readToEnd(from))
-      for (const record of records) {
-        const letter = letterOf(place, record)
-        if (letter?.group === this.group && record.offset < endOf(place)) yield letter
-      }
+      yield { place, records: before(endOf(place), records) }
   }
 
   /** Marks the given dead letters as resent, along with all earlier dead letters in the same partitions. */
   async markRedriven(letters: readonly DeadLetter[]): Promise<void> {
     const next = new Map(letters.map(({ place }) => [place.partition, { ...place, offset: place.offset + 1 }]))
     await this.save([...next.values()])
+  }
+
+  /** Call this once no dead letter is pending. Otherwise, markers would count as lag of the redrive group forever. */
+  async skipMarkers(): Promise<void> {
+    if (this.#marked.size > 0)
+      await this.save(this.#starts.map((at) => ({ ...at, offset: this.#ends.get(partitionText(at))! })))
   }
 
   /** Throws if dead letters cannot be marked as resent, because every run would then send them again. */
@@ -103,5 +110,15 @@ export class DeadLetterReader {
     const saved = await retry(this.#session, async () => shareStarts(await cluster.coordinator(marker, pause), marker))
     this.#marks = offsetsByPartition(saved)
     this.checkpoints = saved.filter(({ topic }) => topic !== this.topic)
+    for await (const { place, records } of this.#read(false))
+      for (const record of records) {
+        const offset = markedOffset(this.group, record)
+        if (offset !== undefined) this.#marked.add(recordText({ ...place, offset }))
+      }
   }
+}
+
+/** Records are decoded one at a time, because a fetch may be large. */
+function* before(endOffset: number, records: Iterable<KafkaRecord>): Generator<KafkaRecord> {
+  for (const record of records) if (record.offset < endOffset) yield record
 }

@@ -15,6 +15,7 @@ const letterFields = {
   diedMs: s.integer('The time at which the group gave up on the job.'),
   tries: s.nullable(s.integer('The number of delivery attempts.')),
   reason: s.string(),
+  error: s.nullable(s.string('The error that the worker reported, or the reason why the last attempt had no result.')),
   letter: s.object(positionFields, 'The position of the dead letter itself, not of the original record.'),
   foundIn: s.nullable(
     s.oneOf(
@@ -79,7 +80,7 @@ export const listDeadLetters = operation({
 })
 
 export function letterJson(letter: DeadLetter, job: FoundJob | undefined): LetterJson {
-  const { source, diedMs, tries, reason, place } = letter
+  const { source, diedMs, tries, reason, error, place } = letter
   const record = job ? { key: jsonOf(job.key), value: jsonOf(job.value), headers: headersJson(job.headers) } : null
-  return { ...source, diedMs, tries, reason, letter: place, foundIn: job?.from ?? null, record }
+  return { ...source, diedMs, tries, reason, error, letter: place, foundIn: job?.from ?? null, record }
 }

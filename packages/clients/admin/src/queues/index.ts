@@ -6,6 +6,7 @@ export { enableQueues } from './enable.ts'
 export {
   type DeadLetter,
   delayMsOf,
+  errorSummary,
   type FoundJob,
   headerText,
   jobName,
@@ -14,10 +15,11 @@ export {
   redriven,
   timeNotes
 } from './letters.ts'
-export { isRedriveGroup, DeadLetterReader } from './dead-letter-reader.ts'
+export { DeadLetterReader } from './dead-letter-reader.ts'
 export {
   deadLetterTopicIn,
   deadLetterTopicKey,
+  isolationKey,
   partitionsOfQueue,
   priorityKey,
   type Queue,
@@ -29,7 +31,9 @@ export {
   settingsOf
 } from './queue.ts'
 export { type BytesJson, headersJson, jsonOf } from './record-json.ts'
+export { redriveMarker } from './redrive-markers.ts'
 export { copyKey, queueKeys } from './settings.ts'
 export { setUpQueue } from './setup.ts'
-export { ShareLevel } from './share-level.ts'
+export { ShareLevel, shareLevelOf } from './share-level.ts'
+export { stateFaults } from './state-faults.ts'
 export { SourceRecords } from './source-records.ts'

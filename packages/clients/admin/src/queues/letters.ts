@@ -12,6 +12,8 @@ export interface DeadLetter {
   readonly source: FetchPosition
   readonly tries: number | null
   readonly reason: string
+  /** The error of the last failed attempt, or null if none is known. */
+  readonly error: string | null
   /** Undefined if the group does not copy records, or if the record was too large. */
   readonly copy: Job | undefined
   readonly record: Job
@@ -26,6 +28,8 @@ const reasons = new Map<string | undefined, string>([
   ['Offset delivery count exceeded the threshold.', 'no tries left'],
   ['Offset expired before it was delivered.', 'expired'],
   ['Offset has a deliver-at or expires-at header that cannot be read.', 'unreadable time'],
+  ['Offset is scheduled for delivery after the retention period of its topic.', 'delay beyond retention'],
+  // Earlier versions write this message for the same cause.
   ['Offset is due later than its topic keeps records.', 'delay beyond retention'],
   ['Offset was deleted from its topic before it was due.', 'deleted before its time']
 ])
@@ -49,9 +53,21 @@ export function letterOf({ topic, partition }: TopicPartition, record: KafkaReco
     source: { topic: from, partition: fromPartition, offset },
     tries: number('delivery.count') ?? null,
     reason: reasons.get(text('message')) ?? text('message') ?? '',
+    error: text('detail') ?? null,
     copy: key === null && value === null && headers.length === 0 ? undefined : { key, value, headers },
     record
   }
+}
+
+const ERROR_WORDS = /error|exception|fatal|fail|panic/i
+
+/** Shortens an error text to its first line and the later line that most likely names the cause. */
+export function errorSummary(error: string): string {
+  const [first = '', ...rest] = error.split(/[\r\n]+/).filter((line) => line.trim() !== '')
+  // The frames of a stack trace are indented.
+  const messages = rest.filter((line) => !/^\s/.test(line))
+  const cause = messages.findLast((line) => ERROR_WORDS.test(line)) ?? messages.at(-1)
+  return cause === undefined ? first : `${first}: ${cause}`
 }
 
 export interface FoundJob extends Job {

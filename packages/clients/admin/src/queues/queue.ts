@@ -47,6 +47,7 @@ export async function settingsOf(cluster: Cluster, resource: Resource): Promise<
 }
 
 export const offsetResetKey = 'share.auto.offset.reset'
+export const isolationKey = 'share.isolation.level'
 export const priorityKey = 'share.topic.priority'
 export const deadLetterTopicKey = 'errors.deadletterqueue.topic.name'
 /** The topic config that allows a topic to receive dead letters. */

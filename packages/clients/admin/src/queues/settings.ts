@@ -1,7 +1,7 @@
 import { duration } from '@gregor/base/format'
 import { InvalidInputError } from '@gregor/client'
 import * as s from '../schema.ts'
-import { deadLetterTopicKey, offsetResetKey, priorityKey, type Settings } from './queue.ts'
+import { deadLetterTopicKey, isolationKey, offsetResetKey, priorityKey, type Settings } from './queue.ts'
 
 const milliseconds = (description: string) => s.optional(s.integer(description, { min: 1, max: s.INT32_MAX }))
 
@@ -46,7 +46,10 @@ export const copyKey = 'errors.deadletterqueue.copy.record.enable'
 
 /** Returns the configs that the user chose, plus a queue-friendly default for each config that the group lacks. */
 export function changesOf(before: Settings, choices: QueueChoices, deadLetterTopic: string): Values {
+  // A queue that is already set up keeps its isolation level, because an open transaction would start to block it.
+  const isSetUp = before.get(copyKey)?.source === 'group' && before.get('share.assignment')?.source === 'group'
   const suitable = {
+    ...(isSetUp ? {} : { [isolationKey]: 'read_committed' }),
     [offsetResetKey]: 'earliest',
     // Any idle worker can take any job.
     'share.assignment': 'all',

@@ -1,5 +1,6 @@
 import { count } from '@gregor/base/format'
-import { InvalidInputError, retry } from '@gregor/client'
+import { InvalidInputError, KafkaError, retry } from '@gregor/client'
+import { ErrorCode } from '@gregor/protocol'
 import { applyConfigs } from '../configs/alter.ts'
 import { ConflictError } from '../errors.ts'
 import { shareOffsets } from '../groups/share-offsets.ts'
@@ -8,6 +9,7 @@ import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
 import { createTopic, creationText } from '../topics/create.ts'
 import { isShareGroup, partitionsWithoutStart, startAtOldest } from './begin.ts'
+import { checkBrokerLimits } from './broker-limits.ts'
 import { deadLetterRules } from './dead-letter-topic.ts'
 import {
   deadLetterTopicKey,
@@ -20,6 +22,7 @@ import {
 } from './queue.ts'
 import { changesOf, choiceFields } from './settings.ts'
 import { requireShareGroups, ShareLevel, shareLevelOf } from './share-level.ts'
+import { stateTopicFault } from './state-faults.ts'
 
 const input = s.object({
   topics: s.array(s.name(), 'The topics of the queue.', { min: 1 }),
@@ -37,6 +40,8 @@ type Step = (dryRun: boolean) => Promise<string>
 
 /** A dead letter carries the original record's headers plus several of its own. */
 const LETTER_OVERHEAD_BYTES = 16 << 10
+/** How long to wait for brokers that are still starting. */
+const BROKERS_WAIT_MS = 3000
 
 /** Validates all steps before running any of them. A second run of the operation changes nothing. */
 export const setUpQueue = operation({
@@ -52,7 +57,8 @@ export const setUpQueue = operation({
     executed: s.boolean(),
     steps: s.array(s.string(), 'A description of each change.'),
     changed: s.record(s.string(), 'The group configs that were changed.'),
-    settings: s.record(s.string(), "All of the group's queue-related configs.")
+    settings: s.record(s.string(), "All of the group's queue-related configs."),
+    warnings: s.array(s.string(), 'The checks that could not be made.')
   }),
   async run(session, options) {
     const { topics } = options
@@ -60,10 +66,12 @@ export const setUpQueue = operation({
     const queue = queueOf(topics, options.group)
     const { group } = queue
     await requireShareGroups(cluster)
+    await retry({ ...session, retryTimeoutMs: BROKERS_WAIT_MS }, () => checkStateTopic(session))
     await retry(session, () => checkNames(session, queue, options))
     const before = await settingsOf(cluster, { kind: 'group', name: group })
     const { prefix } = await deadLetterRules(cluster)
     const changed = changesOf(before, options, `${prefix ?? 'dlq.'}${group.replaceAll(/[^\w.-]/g, '_')}`)
+    const warnings = await checkBrokerLimits(cluster, changed)
     const values: Record<string, string> = {
       ...Object.fromEntries(Array.from(before, ([key, { value }]) => [key, value ?? ''])),
       ...changed
@@ -80,7 +88,7 @@ export const setUpQueue = operation({
     if (!dryRun) lines = await runSteps(steps, false)
     if (!dryRun && values[offsetResetKey] === 'earliest') await createGroup(session, queue)
     const settings = Object.fromEntries(Object.entries(values).filter(([key]) => /^(?:share|errors)\./.test(key)))
-    return { ...queue, executed: !dryRun, steps: lines, changed, settings }
+    return { ...queue, executed: !dryRun, steps: lines, changed, settings, warnings }
   }
 })
 
@@ -88,6 +96,12 @@ async function runSteps(steps: readonly Step[], dryRun: boolean): Promise<string
   const lines: string[] = []
   for (const step of steps) lines.push(await step(dryRun))
   return lines
+}
+
+async function checkStateTopic({ cluster }: Session): Promise<void> {
+  const fault = await stateTopicFault(cluster)
+  if (fault !== undefined)
+    throw new KafkaError(`${fault.what}; ${fault.todo}`, { code: ErrorCode.COORDINATOR_NOT_AVAILABLE })
 }
 
 async function checkNames({ cluster, pause }: Session, { group, topics }: Queue, options: SetupOptions): Promise<void> {

@@ -1,5 +1,5 @@
 import { fetchAt, type FetchPosition, partitionText, retry, unlessCode } from '@gregor/client'
-import { ErrorCode, type KafkaRecord } from '@gregor/protocol'
+import { type BatchHeader, ErrorCode, isTransactional, type KafkaRecord } from '@gregor/protocol'
 import type { Session } from '../session.ts'
 import { findPartitions } from './queue.ts'
 
@@ -12,6 +12,7 @@ interface FetchedRange {
   readonly fromOffset: number
   readonly nextOffset: number
   readonly records: ReadonlyMap<number, KafkaRecord>
+  readonly transactional: readonly BatchHeader[]
 }
 
 export class SourceRecords {
@@ -44,11 +45,32 @@ export class SourceRecords {
     return range.records.get(offset)
   }
 
+  /**
+   * Returns the state of the transaction that wrote a record, unless it has committed. Returns undefined if the record
+   * is not transactional or has been deleted.
+   */
+  async uncommittedState(position: FetchPosition): Promise<'aborted' | 'open' | undefined> {
+    const hasRecord = ({ baseOffset, lastOffset }: BatchHeader): boolean =>
+      baseOffset <= position.offset && position.offset <= lastOffset
+    if ((await this.at(position)) === undefined) return undefined
+    if (!this.#ranges.get(partitionText(position))!.transactional.some(hasRecord)) return undefined
+    const { records, nextOffset } = await retry(this.#session, () =>
+      fetchAt(this.#session.cluster, position, { bytesMax: 1, readCommitted: true })
+    )
+    if (nextOffset <= position.offset) return 'open'
+    return records.batches.some(hasRecord) ? undefined : 'aborted'
+  }
+
   async #read(position: FetchPosition): Promise<FetchedRange> {
     const fromOffset = position.offset
     const fetching = fetchAt(this.#session.cluster, position, { bytesMax: READ_BYTES, skipDeleted: true })
     // If the topic was recreated, the offset may be past the end of the log.
-    const { records = [], nextOffset = fromOffset } = (await unlessCode(ErrorCode.OFFSET_OUT_OF_RANGE, fetching)) ?? {}
-    return { fromOffset, nextOffset, records: new Map(Array.from(records, (record) => [record.offset, record])) }
+    const { records, nextOffset = fromOffset } = (await unlessCode(ErrorCode.OFFSET_OUT_OF_RANGE, fetching)) ?? {}
+    return {
+      fromOffset,
+      nextOffset,
+      records: new Map(Array.from(records ?? [], (record) => [record.offset, record])),
+      transactional: records?.batches.filter(({ attributes }) => isTransactional(attributes)) ?? []
+    }
   }
 }

@@ -14,7 +14,7 @@ export interface LeaderTier extends TierReport {
 }
 
 export interface TierReports extends LeaderReports<LeaderTier> {
-  /** The brokers that have been unable to use the bucket ever since they started. */
+  /** The brokers that have been unable to use the bucket since they started, or that are getting no response from it. */
   readonly withoutBucket: readonly { readonly broker: number; readonly message: string }[]
 }
 
@@ -84,7 +84,7 @@ export const tierReportsSchema = s.object({
   ),
   withoutBucket: s.array(
     s.object({ broker: s.integer(), message: s.string() }),
-    'The brokers that have been unable to use the bucket ever since they started.'
+    'The brokers that have been unable to use the bucket since they started, or that are getting no response from it.'
   ),
   missing: s.array(s.string(), 'The reasons why some partitions may be missing.')
 })

@@ -15,6 +15,8 @@ export interface TierTrouble {
   /** The longest time that any partition has had this problem. */
   readonly forMs: number
   readonly places: readonly TopicPartition[]
+  /** The brokers that report the problem. Absent in the reports of older brokers. */
+  readonly leaders?: readonly number[]
 }
 
 const failures: Readonly<Record<Activity, string>> = {
@@ -34,12 +36,14 @@ export function tierTroubles(reports: readonly LeaderTier[]): TierTrouble[] {
       ({ activity }) => !fails('list') || activity === 'list' || activity === 'read'
     )
     const failing = current.map((problem) => failureOf(report, problem))
-    return fails('list') || fails('upload') ? failing : [...failing, ...backlogOf(report)]
+    const own = fails('list') || fails('upload') ? failing : [...failing, ...backlogOf(report)]
+    return own.map((trouble) => ({ ...trouble, leader: report.leader }))
   })
   return Array.from(groupBy(all, ({ key }) => key).values(), (alike) => {
     const { kind, what, cause, todo } = alike[0]!
     const forMs = alike.reduce((longest, one) => Math.max(longest, one.forMs), 0)
-    return { kind, what, cause, todo, forMs, places: alike.map(({ place }) => place) }
+    const leaders = [...new Set(alike.map(({ leader }) => leader))]
+    return { kind, what, cause, todo, forMs, leaders, places: alike.map(({ place }) => place) }
   })
 }
 

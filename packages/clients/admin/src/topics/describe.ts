@@ -1,16 +1,21 @@
-import { configEntry, configsOf } from '../configs/resources.ts'
+import { MIRROR_CONFIG } from '@gregor/metadata/links'
+import { type ConfigEntry, configEntry, configsOf } from '../configs/resources.ts'
 import { moveProgress, progressOf } from '../moves/copies.ts'
 import { movingPartitions } from '../moves/moves.ts'
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
 import { isTieredBy, tierReports, type TierReports, tierReportsSchema } from '../tier/tier-reports.ts'
-import { topicStateFields, topicStates } from './partitions.ts'
+import { extentFields, extentsOf } from './extents.ts'
+import { mirrorIn } from './mirror.ts'
+import { partitionStateFields, topicStateFields, topicStates } from './partitions.ts'
 
 const result = s.object({
   ...topicStateFields,
+  partitions: s.array(s.object({ ...partitionStateFields, ...extentFields })),
   moves: s.array(moveProgress, 'The partitions that are being reassigned. Requires Describe on the cluster.'),
   configs: s.array(configEntry, 'The configs that are set on the topic.'),
+  mirror: s.optional(s.object({ link: s.string(), state: s.string() }, 'Present if the topic is a read-only mirror.')),
   tier: s.nullable({
     ...tierReportsSchema,
     description: 'Null unless the topic is tiered. Requires Describe on the cluster.'
@@ -19,7 +24,7 @@ const result = s.object({
 
 export const describeTopic = operation({
   name: 'topics describe',
-  summary: 'Returns the partitions, configs, reassignments and tiered storage state of a topic.',
+  summary: 'Returns the partitions, offsets, sizes, configs, reassignments and tiered storage state of a topic.',
   route: 'GET /topics/{topic}',
   permission: { topic: ['Describe', 'DescribeConfigs'] },
   input: s.object({ topic: s.name() }),
@@ -33,14 +38,23 @@ export async function describeTopics(session: Session, names: readonly string[])
   const states = await topicStates(cluster, unique)
   const resources = unique.map((name) => ({ kind: 'topic', name }) as const)
   const configs = await configsOf(cluster, resources)
+  const mirrors = await configsOf(cluster, resources, [MIRROR_CONFIG])
   const moving = await progressOf(session, await movingPartitions(cluster, unique))
   const tiers = new Map<string, TierReports>()
   for (const topic of unique)
     if (isTieredBy(configs.get(`topic ${topic}`)!)) tiers.set(topic, await tierReports(session, { topic }))
+  const extentOf = await extentsOf(cluster, states)
   return states.map((state) => ({
     ...state,
+    partitions: state.partitions.map((one) => ({ ...one, ...extentOf({ ...one, topic: state.name }) })),
     moves: moving.filter(({ topic }) => topic === state.name),
     configs: configs.get(`topic ${state.name}`)!.filter(({ source }) => source === 'topic'),
+    ...mirrorField(mirrors.get(`topic ${state.name}`)!),
     tier: tiers.get(state.name) ?? null
   }))
+}
+
+function mirrorField(configs: readonly ConfigEntry[]) {
+  const mirror = mirrorIn(configs)
+  return mirror && { mirror }
 }

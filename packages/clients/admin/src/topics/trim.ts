@@ -1,5 +1,6 @@
 import {
   byLeader,
+  type Cluster,
   InvalidInputError,
   KafkaError,
   leadersOf,
@@ -8,10 +9,13 @@ import {
   selectPartitions,
   type TopicPartition
 } from '@gregor/client'
+import { MIRROR_CONFIG } from '@gregor/metadata/links'
 import { ErrorCode } from '@gregor/protocol'
 import { DeleteRecordsApi } from '@gregor/protocol/messages/delete-records'
+import { configsOfOne } from '../configs/resources.ts'
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
+import { mirrorIn } from './mirror.ts'
 
 /** In a DeleteRecords request, this offset means the high watermark. */
 const HIGH_WATERMARK = -1
@@ -64,6 +68,7 @@ export const trimTopic = operation({
       }
     }
     await Promise.all(Array.from(byLeader(partitions, leaders), ([leader, led]) => trim(leader, led)))
+    if (failures.some(({ code }) => code === ErrorCode.POLICY_VIOLATION)) await explainMirror(cluster, topic)
     if (failures.length > 0)
       throw new KafkaError(failures.map(({ message }) => message).join('; '), { code: failures[0]!.code })
     return {
@@ -72,3 +77,18 @@ export const trimTopic = operation({
     }
   }
 })
+
+/** A DeleteRecords response has no message. This throws an error that names the link if the topic is a mirror. */
+async function explainMirror(cluster: Cluster, topic: string): Promise<void> {
+  const code = ErrorCode.POLICY_VIOLATION
+  const refusal = (reason: string) => new KafkaError(`${topic} was not trimmed: ${reason} (POLICY_VIOLATION)`, { code })
+  // The permission to delete records does not include DescribeConfigs.
+  const configs = await configsOfOne(cluster, { kind: 'topic', name: topic }, [MIRROR_CONFIG]).catch(() => {
+    throw refusal('it is a read-only mirror, or its cleanup.policy does not include delete')
+  })
+  const mirror = mirrorIn(configs)
+  if (mirror !== undefined)
+    throw refusal(
+      `it is a read-only mirror of link ${mirror.link}. Delete the records in the source cluster, or make the topic writable with \`gregor link promote ${mirror.link} ${topic}\``
+    )
+}

@@ -1,10 +1,10 @@
-import { checked, type Connection } from '@gregor/client'
+import { checked } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
-import { DescribeTransactionsApi } from '@gregor/protocol/messages/describe-transactions'
 import { InitProducerIdApi } from '@gregor/protocol/messages/init-producer-id'
 import { ConflictError } from '../errors.ts'
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
+import { stateOf } from './describe.ts'
 
 const ended = (): ConflictError => new ConflictError('Nothing was aborted: this transaction has already ended.')
 
@@ -44,10 +44,3 @@ export const abortTransaction = operation({
     return { aborted: id }
   }
 })
-
-async function stateOf(coordinator: Connection, id: string) {
-  const { transactionStates } = await coordinator.request(DescribeTransactionsApi, { transactionalIds: [id] })
-  const state = transactionStates[0]!
-  checked(state.errorCode, `transaction ${id}`)
-  return state
-}

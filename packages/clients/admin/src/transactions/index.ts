@@ -1,2 +1,5 @@
+export { abortTransaction } from './abort.ts'
+export { describeTransaction } from './describe.ts'
+export { listTransactions } from './list.ts'
 export { type OpenTransaction, orphanOf, type TransactionHold } from './match.ts'
 export { surveyTransactions } from './survey.ts'

@@ -11,7 +11,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { DescribeProducersApi } from '@gregor/protocol/messages/describe-producers'
 import { DescribeTransactionsApi, type TransactionState } from '@gregor/protocol/messages/describe-transactions'
 import { ListTransactionsApi } from '@gregor/protocol/messages/list-transactions'
-import { logEnds } from '../groups/lag.ts'
+import { logEnds } from '../groups/log-ends.ts'
 import type { Session } from '../session.ts'
 import { matchWrites, type OpenTransaction, type OpenWrite } from './match.ts'
 
@@ -77,7 +77,7 @@ async function openWrites(cluster: Cluster, partitions: readonly TopicPartition[
 
 /** A partition can have many producers, so list them only if the last stable offset is below the end offset. */
 async function openWritesOfStep(cluster: Cluster, partitions: readonly TopicPartition[]): Promise<OpenWrite[]> {
-  const ends = await logEnds(cluster, partitions)
+  const ends = await logEnds(cluster, partitions, { withStart: false })
   const endOf = (partition: TopicPartition) => ends.get(partitionText(partition))
   const held = partitions.filter((partition) => endOf(partition)?.stableOffset !== endOf(partition)?.endOffset)
   const writes: OpenWrite[] = []
@@ -88,8 +88,11 @@ async function openWritesOfStep(cluster: Cluster, partitions: readonly TopicPart
         partitionIndexes: items.map(({ partition }) => partition)
       }))
     })
+    // A response with a message is either an error or describes a mirror, whose transactions belong to its source.
     for (const { name: topic, partitions: responses } of topics)
-      for (const { partitionIndex: partition, activeProducers } of responses)
+      for (const { partitionIndex: partition, activeProducers } of responses.filter(
+        ({ errorMessage }) => !errorMessage
+      ))
         for (const producer of activeProducers.filter(({ currentTxnStartOffset }) => currentTxnStartOffset >= 0))
           writes.push({ topic, partition, endOffset: endOf({ topic, partition })?.endOffset ?? 0, ...producer })
   })

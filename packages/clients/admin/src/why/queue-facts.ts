@@ -12,6 +12,7 @@ import { type GroupState, groupState } from '../groups/state.ts'
 import { deadLetterFault } from '../queues/dead-letter-topic.ts'
 import { deadLetterTopicIn, offsetResetKey, queueArguments, retentionMsOf, settingsOf } from '../queues/queue.ts'
 import { requireShareGroups } from '../queues/share-level.ts'
+import { stateFaults } from '../queues/state-faults.ts'
 import { type GroupReports, leaderReports, type ReportQuestion } from './share-reports.ts'
 import { partitionFindings } from './share-sentences.ts'
 
@@ -22,6 +23,8 @@ export interface QueueFacts {
   readonly reports: GroupReports
   /** The value of share.auto.offset.reset. */
   readonly offsetReset: string | undefined
+  /** The reasons why the group's state cannot be stored or read. */
+  readonly stateFaults: readonly Finding[]
   readonly deadLetterTopic: string | undefined
   readonly deadLetterFault: Finding | undefined
   /** The retention of each topic that has lag and uses time-based retention. */
@@ -49,6 +52,7 @@ export async function queueFacts(session: Session, question: ReportQuestion): Pr
     state,
     partitions,
     offsetReset: settings?.get(offsetResetKey)?.value ?? undefined,
+    stateFaults: await stateFaults(cluster, group, offsets),
     deadLetterTopic,
     deadLetterFault:
       deadLetterTopic === undefined ? undefined : await ifAllowed(deadLetterFault(cluster, group, deadLetterTopic)),
@@ -73,9 +77,21 @@ export function queueFindings(facts: QueueFacts): Finding[] {
   return [
     ...(facts.deadLetterFault === undefined ? [] : [facts.deadLetterFault]),
     ...retentionFindings(facts),
-    ...facts.reports.partitions.flatMap(partitionFindings),
-    ...workerFindings(facts)
+    ...deliveryFindings(facts)
   ]
+}
+
+/** Explains why jobs are not delivered. If the group's state is unavailable, only that cause is reported. */
+export function deliveryFindings(facts: QueueFacts): Finding[] {
+  if (facts.stateFaults.length > 0) return [...facts.stateFaults]
+  return [...leaderFindings(facts), ...facts.reports.partitions.flatMap(partitionFindings), ...workerFindings(facts)]
+}
+
+function leaderFindings({ state, partitions }: QueueFacts): Finding[] {
+  const names = partitions.filter(({ endOffset }) => endOffset === null).map(partitionText)
+  if (names.length === 0) return []
+  const what = `group ${state.id} cannot deliver the jobs in ${some(names)}: no leader responds`
+  return [problem(what, `run \`gregor why ${names[0]}\` to see which broker is needed`)]
 }
 
 export function retentionFindings({ state, partitions, retentionMs }: QueueFacts): Finding[] {
@@ -90,7 +106,7 @@ export function retentionFindings({ state, partitions, retentionMs }: QueueFacts
   })
 }
 
-export function workerFindings({ state: { id, members }, partitions, reports }: QueueFacts): Finding[] {
+function workerFindings({ state: { id, members }, partitions, reports }: QueueFacts): Finding[] {
   // Members that fetch on behalf of HTTP workers have no assignment.
   const fetched = new Set(
     reports.partitions.filter(({ sessions }) => members.length > 0 && sessions > 0).map(partitionText)

@@ -1,3 +1,4 @@
+import { isBarelyEnough, isEnoughInSync, type SiteRule } from '@gregor/base'
 import { count, sizeText } from '@gregor/base/format'
 import type { KnownBroker } from '../brokers/known.ts'
 import { type Move, requiredReplicas } from '../moves/moves.ts'
@@ -25,6 +26,8 @@ export interface PartitionFacts {
   readonly brokers: readonly KnownBroker[]
   readonly replicas: ReadonlyMap<number, ReplicaFacts>
   readonly minInsyncReplicas: number
+  /** What `min.insync.racks` requires, if anything. */
+  readonly sites?: SiteRule | undefined
   readonly throttled?: boolean
   readonly leaderLogFailed?: boolean
   readonly move?: Move | undefined
@@ -54,10 +57,16 @@ export function judgePartition(facts: PartitionFacts): PartitionVerdict {
   return { status: statusOf(facts), replicas, acksAll, todo: whatToDo(facts, replicas) }
 }
 
-function statusOf({ state, minInsyncReplicas, move, leaderLogFailed }: PartitionFacts): PartitionVerdict['status'] {
+function statusOf({
+  state,
+  minInsyncReplicas,
+  sites,
+  move,
+  leaderLogFailed
+}: PartitionFacts): PartitionVerdict['status'] {
   if (state.leader < 0 || leaderLogFailed === true) return 'offline'
   const required = requiredReplicas(state.replicas, move)
-  if (state.isr.length < Math.min(minInsyncReplicas, required)) return 'below min.insync.replicas'
+  if (!isEnoughInSync(state.isr, Math.min(minInsyncReplicas, required), sites)) return 'below min.insync.replicas'
   return state.isr.length < required ? 'under-replicated' : 'healthy'
 }
 
@@ -117,13 +126,16 @@ function copyOf(
 function judgeAcksAll({
   state,
   minInsyncReplicas,
+  sites,
   move,
   leaderLogFailed
 }: PartitionFacts): PartitionVerdict['acksAll'] {
   const inSync = state.isr.length
   // min.insync.replicas is capped at the number of replicas.
   const required = Math.min(minInsyncReplicas, requiredReplicas(state.replicas, move))
-  const isrText = `${count(inSync, 'replica')} in sync, min.insync.replicas is ${minInsyncReplicas}`
+  const inSyncSites = [...new Set(state.isr.flatMap((id) => sites?.siteOf(id) ?? []))]
+  const sitesText = sites ? `; ${count(inSyncSites.length, 'site')} in sync, min.insync.racks is ${sites.needed}` : ''
+  const isrText = `${count(inSync, 'replica')} in sync, min.insync.replicas is ${minInsyncReplicas}${sitesText}`
   const rejected = (text: string) => ({ accepted: false, text })
   if (state.leader < 0) return rejected(`there is no leader to accept writes (${isrText})`)
   if (leaderLogFailed === true)
@@ -131,11 +143,15 @@ function judgeAcksAll({
   const missing = count(required - inSync, 'more replica has', 'more replicas have')
   if (inSync < required)
     return rejected(`acks=all is rejected with NOT_ENOUGH_REPLICAS until ${missing} caught up (${isrText})`)
-  const spare = inSync - required
-  const text =
-    spare === 0
-      ? 'is accepted, but would be rejected after the loss of one more replica'
-      : `is accepted, even after the loss of ${count(spare, 'more replica')}`
+  if (!isEnoughInSync(state.isr, required, sites)) {
+    const outside = `a replica outside ${inSyncSites.join(' and ') || 'the ISR'}`
+    return rejected(`acks=all is rejected with NOT_ENOUGH_REPLICAS until ${outside} has caught up (${isrText})`)
+  }
+  // With sites, it matters which replicas fail, so only the loss of a single one is certain to be tolerated.
+  const spare = sites === undefined ? inSync - required : 1
+  const text = isBarelyEnough(state.isr, required, sites)
+    ? 'is accepted, but would be rejected after the loss of one more replica'
+    : `is accepted, even after the loss of ${count(spare, 'more replica')}`
   return { accepted: true, text: `acks=all ${text} (${isrText})` }
 }
 

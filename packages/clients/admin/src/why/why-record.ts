@@ -108,9 +108,17 @@ function deadLetterSentences({ letter, wasRedriven }: NonNullable<RecordFacts['d
     status: 'it is a dead letter',
     details: [
       `The group gave up on it at ${time(letter.diedMs)}${tries}: ${printable(letter.reason)}.`,
-      wasRedriven ? 'It was resent as a new record.' : `Run \`gregor queue redrive ${letter.group}\` to resend it.`
+      ...(letter.error === null ? [] : errorLines(letter.error)),
+      wasRedriven
+        ? 'It was resent as a new record.'
+        : `Run \`gregor queue redrive ${letter.group} ${recordText(letter.source)} --execute\` to resend it.`
     ]
   }
+}
+
+function errorLines(error: string): string[] {
+  const [first, ...rest] = error.split(/\r?\n/).map((line) => printable(line.replaceAll('\t', '  ')))
+  return [`Error: ${first}`, ...rest.map((line) => `  ${line}`)]
 }
 
 /** Brokers store only that a record is finished. They do not store why. */

@@ -10,6 +10,7 @@ import { type KnownBroker, knownBrokers } from '../brokers/known.ts'
 import { logDirsOf } from '../brokers/log-dirs.ts'
 import { configsOfOne } from '../configs/resources.ts'
 import { moveFields, movesOf } from '../moves/moves.ts'
+import { siteRules } from '../moves/site-rule.ts'
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
 import { isTieredBy, tierReports } from '../tier/tier-reports.ts'
@@ -45,6 +46,7 @@ export const explainPartition = operation({
     const { brokers } = await knownBrokers(cluster)
     const configs = await configsOfOne(cluster, { kind: 'topic', name: topic })
     const minInsyncReplicas = Number(configs.find((config) => config.name === 'min.insync.replicas')?.value ?? 1)
+    const minInsyncRacks = Number(configs.find((config) => config.name === 'min.insync.racks')?.value ?? 1)
     const throttled = configs.some((config) => throttledKeys.includes(config.name) && (config.value ?? '') !== '')
     const queryAll = async (ids: readonly number[]): Promise<Map<number, ReplicaFacts>> => {
       const brokerOf = (id: number): KnownBroker | undefined => brokers.find((candidate) => candidate.id === id)
@@ -60,7 +62,8 @@ export const explainPartition = operation({
     const replicas = withGrowth(first, later, { leader: state.leader, behind, ms: clock.monotonicMs() - startMs })
     const move = (await movesOf(cluster)).get(partitionText(place))
     const leaderLogFailed = (await failedLeaderLogs(cluster, [place])).size > 0
-    const facts = { topic, state, brokers, replicas, minInsyncReplicas, throttled, leaderLogFailed, move }
+    const sites = siteRules(brokers)(minInsyncRacks, state.replicas, move)
+    const facts = { topic, state, brokers, replicas, minInsyncReplicas, sites, throttled, leaderLogFailed, move }
     const verdict = judgePartition(facts)
     const tier = isTieredBy(configs) ? judgeTier(await tierReports(session, { topic, partition }), replicas) : null
     const todo = [...verdict.todo, ...(tier?.todo ?? [])]

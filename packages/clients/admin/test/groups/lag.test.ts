@@ -1,8 +1,10 @@
 import { describe, expect, test } from '@jest/globals'
 import { ApiKey, ErrorCode } from '@gregor/protocol'
-import { groupLags, lagSummary, type PartitionLag, partitionLags } from '../../src/groups/lag.ts'
+import { groupLags } from '../../src/groups/group-lags.ts'
+import { lagAt, lagSummary, type PartitionLag, shareLags } from '../../src/groups/lag.ts'
 import { positionsToRead, positionText } from '../../src/groups/lag-seconds.ts'
 import { listGroups } from '../../src/groups/list.ts'
+import { type ConsumerGroup, consumerLags } from '../../src/groups/positions.ts'
 import type { Session } from '../../src/session.ts'
 
 function behind(topic: string, lag: number | null, lagSeconds: number | null = null): PartitionLag {
@@ -46,10 +48,13 @@ function broker(offsets: Record<string, readonly number[] | number>) {
             }
           ]
         }
-  async function request({ key }: { key: number }, body: { groups: { groupId: string }[]; isolationLevel: number }) {
+  async function request(
+    { key }: { key: number },
+    body: { groups: { groupId: string }[]; isolationLevel: number; topics: { partitions: { timestamp: number }[] }[] }
+  ) {
     if (key === ApiKey.ListGroups) return { errorCode: 0, groups: Object.keys(offsets).map((groupId) => ({ groupId })) }
     if (key === ApiKey.ListOffsets) {
-      const offset = body.isolationLevel === 1 ? 90 : 100
+      const offset = body.topics[0]!.partitions[0]!.timestamp === -2 ? 0 : body.isolationLevel === 1 ? 90 : 100
       return { topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, errorCode: 0, offset }] }] }
     }
     fetchSizes.push(body.groups.length)
@@ -65,23 +70,67 @@ function broker(offsets: Record<string, readonly number[] | number>) {
   return { session, fetchSizes }
 }
 
-describe('partitionLags', () => {
-  const { cluster } = broker({}).session
+describe('consumerLags', () => {
+  const { session } = broker({})
   const at = (partition: number, offset: number) => ({ topic: 'orders', partition, offset })
+  const manual = { id: 'g', subscribes: false, topics: undefined }
+  const lagsOf = async (...groups: Partial<ConsumerGroup>[]) =>
+    (
+      await consumerLags(
+        session,
+        groups.map((group) => ({ ...manual, committed: [], ...group }))
+      )
+    ).lags.flat()
 
   test('measures up to the last stable offset, and never returns a negative lag', async () => {
-    expect(await partitionLags(cluster, [at(0, 80), at(0, 95)])).toMatchObject([
+    expect(await lagsOf({ committed: [at(0, 80)] }, { committed: [at(0, 95)] })).toMatchObject([
       { endOffset: 100, stableOffset: 90, lag: 10, lagSeconds: null },
       { lag: 0, lagSeconds: 0 }
     ])
   })
 
-  test('returns null for a leaderless partition, or fails with a retriable error if all partitions are required', async () => {
-    expect(await partitionLags(cluster, [at(1, 5)])).toMatchObject([{ lag: null }])
-    await expect(partitionLags(cluster, [at(0, 5), at(1, 5)], { requireAll: true })).rejects.toMatchObject({
-      code: ErrorCode.LEADER_NOT_AVAILABLE,
-      retriable: true
-    })
+  test('returns null for a leaderless partition', async () => {
+    expect(await lagsOf({ committed: [at(1, 5)] })).toMatchObject([{ lag: null }])
+  })
+
+  test('includes the partitions that a stopped group has never committed in', async () => {
+    expect(await lagsOf({ subscribes: true, committed: [at(1, 5)] })).toMatchObject([
+      { partition: 0, committedOffset: null, lag: 90, isUpperBound: true },
+      { partition: 1 }
+    ])
+  })
+
+  test('does not count a topic that the members no longer subscribe to', async () => {
+    expect(await lagsOf({ subscribes: true, topics: new Set(['other']), committed: [at(0, 5)] })).toMatchObject([
+      { committedOffset: 5, lag: null, isUnsubscribed: true }
+    ])
+  })
+})
+
+describe('in a log with the offsets 20 to 100', () => {
+  const place = { topic: 't', partition: 0 }
+  const offsets = { stableOffset: 100, endOffset: 100 }
+  const ends = new Map([['t-0', { ...offsets, logStartOffset: 20, errorCode: 0 }]])
+
+  test.each([
+    ['a committed offset', 70, undefined, { lag: 30 }],
+    ['an offset before the log start', 5, undefined, { lag: 95, expired: 15 }],
+    ['an offset beyond the end', 101, undefined, { lag: 80, countedFrom: 20, isUpperBound: true }],
+    ['no offset', null, undefined, { lag: 80, countedFrom: 20, isUpperBound: true }],
+    ['a member that started at the earliest offset', null, 20, { lag: 80, countedFrom: 20 }],
+    ['a member that started at the latest offset', null, 100, { lag: 0, lagSeconds: 0, countedFrom: 100 }]
+  ])('the lag is correct for %s', (_, committedOffset, startedAt, expected) => {
+    const position = { ...place, committedOffset }
+    expect(lagAt({ ...position, startedAt }, ends)).toEqual({ ...position, ...offsets, lagSeconds: null, ...expected })
+  })
+
+  test('a share group without a start offset has an upper bound, and one whose state is unreadable has no known lag', () => {
+    const unstarted = { ...place, startOffset: null, lag: null }
+    const states = [ErrorCode.NONE, ErrorCode.COORDINATOR_NOT_AVAILABLE].map((errorCode) => ({
+      ...unstarted,
+      errorCode
+    }))
+    expect(shareLags(states, ends)).toMatchObject([{ lag: 80, isUpperBound: true }, { lag: null }])
   })
 })
 
@@ -96,7 +145,7 @@ describe('groupLags', () => {
     const { session } = broker({ complete: [80], failed: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, partial: [80, 5] })
     expect((await groupLags(session)).missing).toEqual([expect.stringContaining('COORDINATOR_LOAD_IN_PROGRESS')])
     expect(await listGroups.run(session, {})).toMatchObject({
-      groups: [{ lag: 10 }, { lag: null }, { lag: null }],
+      groups: [{ lag: 10 }, { lag: null, isLagUnknown: true }, { lag: null, isLagUnknown: true }],
       missing: []
     })
   })

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import type { DrainStatus } from '../../src/brokers/drain-status.ts'
-import { evaluate, needsAttention } from '../../src/health/evaluate.ts'
+import { needsAttention } from '../../src/health/causes.ts'
+import { evaluate } from '../../src/health/evaluate.ts'
 import type { BrokerVitals, Facts, GroupFacts, PartitionFacts } from '../../src/health/facts.ts'
 import type { Copy, MoveProgress } from '../../src/moves/copies.ts'
 import {
@@ -324,7 +325,8 @@ describe('the quorum check', () => {
   test('treats the partition state as unreliable and reports a problem if the quorum has no leader', () => {
     expect(reported({ quorum: { failure: 'timed out' } })).toEqual([
       expect.stringMatching(/^problem: the metadata quorum has no reachable leader: .*timed out/),
-      expect.stringMatching(/^problem: not checked: .* may be stale/)
+      expect.stringMatching(/^problem: not checked: .* may be stale/),
+      expect.stringMatching(/^remark: not checked: .* may be stale/)
     ])
   })
 })

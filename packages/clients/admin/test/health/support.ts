@@ -16,6 +16,7 @@ export const probe = (change: Partial<BrokerProbe> = {}): Pick<BrokerFacts, 'pro
       dirs: [dir],
       hasOpenNodePort: false,
       isTiered: false,
+      settings: { adminPort: 9644, mayVote: true, voters: [], bucket: null },
       ...change
     }
   }

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { type Job, jobOf, letterOf, redriven, timeNotes } from '../../src/queues/letters.ts'
+import { errorSummary, type Job, jobOf, letterOf, redriven, timeNotes } from '../../src/queues/letters.ts'
 
 const job = (value: string | null, headers: Readonly<Record<string, string>> = {}): Job => ({
   key: null,
@@ -25,6 +25,7 @@ describe('a dead letter', () => {
       source: { topic: 'jobs', partition: 2, offset: 17 },
       tries: 3,
       reason: 'rejected',
+      error: null,
       copy: job('a', { trace: 'x' }),
       record: expect.objectContaining(job('a', { trace: 'x', ...origin }))
     })
@@ -71,4 +72,13 @@ test.each([
   [{ 'deliver-at': 'tomorrow' }, ['runs immediately: its deliver-at cannot be parsed']]
 ])('when a job with the headers %j is redriven, the notes %j are shown', (headers, notes) => {
   expect(timeNotes(job('a', headers), 5000, 3000)).toEqual(notes)
+})
+
+test.each([
+  ['mailbox is full', 'mailbox is full'],
+  ['exit status 1\nconnecting\r\nno route\n', 'exit status 1: no route'],
+  ['exit status 1\nTraceback:\n  File "a.py"\n    raise KeyError\nKeyError: 7', 'exit status 1: KeyError: 7'],
+  ['exit status 1\nTypeError: x\n    at fail (a.js:1)\n\nNode.js v26.0.0', 'exit status 1: TypeError: x']
+])('summarizes the error %j', (error, summary) => {
+  expect(errorSummary(error)).toBe(summary)
 })

@@ -5,6 +5,7 @@ import { changesOf } from '../../src/queues/settings.ts'
 const defaults = {
   'share.auto.offset.reset': 'latest',
   'share.assignment': 'simple',
+  'share.isolation.level': 'read_uncommitted',
   'share.delivery.count.limit': '5',
   'share.release.backoff.mode': 'none',
   'share.release.backoff.max.ms': '60000',
@@ -29,6 +30,7 @@ test('a new queue starts at the oldest job, uses a retry backoff and copies fail
   expect(changesOf(settings(), { tries: 3 }, 'dlq.jobs')).toEqual({
     'share.auto.offset.reset': 'earliest',
     'share.assignment': 'all',
+    'share.isolation.level': 'read_committed',
     'share.delivery.count.limit': '3',
     'share.release.backoff.mode': 'exponential',
     'errors.deadletterqueue.topic.name': 'dlq.jobs',
@@ -42,6 +44,12 @@ test('a second run changes only the given settings and does not re-enable disabl
   expect(changesOf(settings(first), { priority: ['urgent', 'normal'] }, 'dlq.jobs')).toEqual({
     'share.topic.priority': 'urgent,normal'
   })
+})
+
+test('keeps the isolation level if the user chose one or the queue was already set up', () => {
+  const { 'share.isolation.level': _, ...earlier } = changesOf(settings(), {}, 'dlq.jobs')
+  expect(changesOf(settings(earlier), {}, 'dlq.jobs')).toEqual({})
+  expect(changesOf(settings({ 'share.isolation.level': 'read_uncommitted' }), {}, 'dlq.jobs')).toEqual(earlier)
 })
 
 test('default configs are omitted if the broker does not recognize them', () => {

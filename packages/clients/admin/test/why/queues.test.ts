@@ -103,6 +103,7 @@ describe('the diagnosis of a queue', () => {
       offsetReset: 'earliest',
       deadLetterTopic: undefined,
       deadLetterFault: undefined,
+      stateFaults: [],
       retentionMs: new Map([['jobs', 100_000]]),
       ...facts
     }).map(({ level, what }) => `${level}: ${what}`)

@@ -31,6 +31,17 @@ function facts({
 const judge = (situation: Situation) => judgePartition(facts(situation))
 
 describe('the verdict on a partition', () => {
+  test('applies min.insync.racks', () => {
+    const sites = { needed: 2, siteOf: (id: number) => (id === 3 ? 'b' : 'a') }
+    expect(judgePartition({ ...facts({ isr: [1, 2] }), sites })).toMatchObject({
+      status: 'below min.insync.replicas',
+      acksAll: { accepted: false, text: expect.stringContaining('until a replica outside a has caught up') }
+    })
+    expect(judgePartition({ ...facts({ isr: [1, 2, 3] }), sites }).acksAll.text).toContain(
+      'would be rejected after the loss of one more replica (3 replicas in sync, min.insync.replicas is 2; 2 sites in sync'
+    )
+  })
+
   test('is healthy, with no suggested action, if all replicas are in sync', () => {
     const verdict = judge({ isr: [1, 2, 3] })
     expect(verdict.status).toBe('healthy')

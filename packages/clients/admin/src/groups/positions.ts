@@ -1,0 +1,111 @@
+import { groupBy } from '@gregor/base'
+import {
+  byPlace,
+  type Cluster,
+  type CommittedOffset,
+  KafkaError,
+  partitionText,
+  type TopicPartition,
+  without
+} from '@gregor/client'
+import { ErrorCode } from '@gregor/protocol'
+import { callAdminPort } from '../admin-port.ts'
+import type { Session } from '../session.ts'
+import { offsetsByPartition } from './committed.ts'
+import { type GroupPosition, lagAt, type PartitionLag } from './lag.ts'
+import { type LogEnds, logEnds } from './log-ends.ts'
+import { mapInSlices } from './map-in-slices.ts'
+import type { Subscription } from './subscriptions.ts'
+
+export interface ConsumerGroup extends Subscription {
+  readonly id: string
+  /** Groups with the same coordinator can share a request. */
+  readonly coordinator?: number
+  readonly committed: readonly CommittedOffset[]
+}
+
+const STARTS_TIMEOUT_MS = 2000
+/** A broker rejects a request that names more groups. */
+const STARTS_GROUPS_MAX = 20
+
+/**
+ * Returns the lag of each group in every partition that it has an offset in or is expected to read. `ends` covers all
+ * of these partitions.
+ */
+export async function consumerLags(
+  session: Session,
+  groups: readonly ConsumerGroup[]
+): Promise<{ lags: PartitionLag[][]; ends: LogEnds }> {
+  const partitionCounts = await partitionCountsOf(session.cluster, groups.flatMap(topicsToRead))
+  const distinct = new Map<string, TopicPartition>()
+  const positions = await mapInSlices(session, groups, (group) => {
+    const own = positionsOf(group, partitionCounts)
+    for (const position of own) distinct.set(partitionText(position), position)
+    return own
+  })
+  const ends = await logEnds(session.cluster, [...distinct.values()])
+  const lags = await mapInSlices(session, positions, (own) => own.map((position) => lagAt(position, ends)))
+  const unplaced = groups.filter(({ topics }, index) => topics && lags[index]!.some((lag) => lag.isUpperBound))
+  const byCoordinator = [...groupBy(unplaced, ({ coordinator }) => coordinator).values()]
+  const found = new Map((await Promise.all(byCoordinator.map((own) => memberStarts(session, own)))).flat())
+  for (const [index, { id }] of groups.entries()) {
+    const starts = found.get(id)
+    if (starts)
+      lags[index] = positions[index]!.map((at) => lagAt({ ...at, startedAt: starts.get(partitionText(at)) }, ends))
+  }
+  return { lags, ends }
+}
+
+/** Consumers that assign partitions manually may read only some partitions of a topic, so no topic is returned. */
+const topicsToRead = ({ topics, subscribes, committed }: ConsumerGroup): string[] =>
+  subscribes ? [...(topics ?? new Set(committed.map(({ topic }) => topic)))] : []
+
+function positionsOf(group: ConsumerGroup, partitionCounts: ReadonlyMap<string, number>): GroupPosition[] {
+  const { committed, topics } = group
+  const expected = topicsToRead(group).flatMap((topic) =>
+    Array.from({ length: partitionCounts.get(topic) ?? 0 }, (_, partition) => ({ topic, partition }))
+  )
+  return [
+    ...committed.map(({ topic, partition, offset }) => {
+      return { topic, partition, committedOffset: offset, isUnsubscribed: topics?.has(topic) === false }
+    }),
+    ...without(expected, committed).map((place) => ({ ...place, committedOffset: null }))
+  ].sort(byPlace)
+}
+
+/** Omits topics that do not exist or that the caller may not describe. */
+async function partitionCountsOf(cluster: Cluster, names: readonly string[]): Promise<Map<string, number>> {
+  if (names.length === 0) return new Map()
+  const { topics } = await cluster.metadata([...new Set(names)])
+  const visible = topics.filter(({ errorCode }) => errorCode === ErrorCode.NONE)
+  return new Map(visible.map(({ name, partitions }) => [name ?? '', partitions.length]))
+}
+
+interface StartsResponse {
+  readonly groups: readonly { readonly group: string; readonly starts: readonly CommittedOffset[] }[]
+}
+
+/**
+ * Asks one coordinator where the members of its groups started. Groups are omitted if the coordinator's admin port
+ * cannot be reached, or if the coordinator runs an earlier version.
+ */
+async function memberStarts(session: Session, groups: readonly ConsumerGroup[]) {
+  const found: StartsResponse['groups'][number][] = []
+  const ids = groups.map(({ id }) => id)
+  try {
+    while (ids.length > 0) {
+      const batch = ids.splice(0, STARTS_GROUPS_MAX)
+      const query = new URLSearchParams(batch.map((id): [string, string] => ['group', id]))
+      const call = { url: `/groups/starts?${query.toString()}`, timeoutMs: STARTS_TIMEOUT_MS }
+      const { body } = await callAdminPort<StartsResponse>(session, {
+        ...call,
+        runsOn: 'coordinator',
+        group: batch[0]!
+      })
+      found.push(...body.groups)
+    }
+  } catch (error) {
+    if (!(error instanceof KafkaError)) throw error
+  }
+  return found.map(({ group, starts }) => [group, offsetsByPartition(starts)] as const)
+}

@@ -1,0 +1,72 @@
+import { count, duration } from '@gregor/base/format'
+import type { LinkStatus } from '@gregor/link'
+import { type CheckResult, notChecked, type Observation } from './check.ts'
+import { type ConditionId, thresholdOf } from './conditions.ts'
+import type { Facts } from './facts.ts'
+import { some } from './finding.ts'
+
+/** The conditions for the problems in a link's status. Every other problem is reported as `link-fails`. */
+const conditionOfProblem: Readonly<Record<string, ConditionId>> = {
+  behind: 'link-behind',
+  'source-writes-after-failover': 'link-source-written',
+  paused: 'link-waits',
+  'recovery-point-unknown': 'link-waits',
+  'source-not-contacted': 'link-waits',
+  'source-throttled': 'link-waits',
+  'source-send-buffer': 'link-waits'
+}
+
+export function checkLinks({ links }: Facts): CheckResult | undefined {
+  if (links?.failure !== undefined) return notChecked(links.failure)
+  if (links === undefined || links.value.length === 0) return undefined
+  return { summary: links.value.map(summaryOf).join('; '), observations: links.value.flatMap(observationsOf) }
+}
+
+function summaryOf({ name, recoveryPointSeconds }: LinkStatus): string {
+  return recoveryPointSeconds === null
+    ? `${name} has no read-only mirrors`
+    : `${name} has a recovery point of ${duration(recoveryPointSeconds * 1000)}`
+}
+
+function observationsOf({ name, problems, incidents, recoveryPointSeconds }: LinkStatus): (Observation | false)[] {
+  const subjects = [{ type: 'link', link: name } as const]
+  const reported = problems.flatMap(({ code, message, nextStep, topics }): Observation | [] => {
+    const condition = conditionOfProblem[code] ?? 'link-fails'
+    // The recovery point is compared with the threshold below, also if another problem has made it grow.
+    if (condition === 'link-behind' && recoveryPointSeconds !== null) return []
+    const title = `link ${name}${topics.length > 0 ? ` (${some(topics)})` : ''} ${verbs[condition] ?? 'has a problem'}`
+    const key = [name, code, ...topics.slice(0, 1)].join(' ')
+    return { condition, key, title, detail: clause(message), todo: clause(nextStep), subjects }
+  })
+  const newest = incidents.at(-1)
+  return [
+    ...reported,
+    recoveryPointSeconds !== null &&
+      recoveryPointSeconds > thresholdOf('link-behind') && {
+        condition: 'link-behind',
+        key: name,
+        title: `a failover of link ${name} could lose the last ${duration(recoveryPointSeconds * 1000)}`,
+        todo: `run \`gregor link status ${name}\` to see the cause and the affected topics`,
+        subjects
+      },
+    newest !== undefined && {
+      condition: 'link-lost-records',
+      key: name,
+      title: `link ${name} has ${count(incidents.length, 'incident')}`,
+      detail: clause(newest.message),
+      todo: `read the incidents with \`gregor link status ${name}\`, then run \`gregor link acknowledge ${name}\``,
+      subjects,
+      sinceMs: newest.atMs
+    }
+  ]
+}
+
+const verbs: Partial<Record<ConditionId, string>> = {
+  'link-behind': 'is behind',
+  'link-waits': 'is not up to date',
+  'link-source-written': 'has failed over, but its source is still in use'
+}
+
+/** Turns a sentence into the form that findings use. Names such as ACLs keep their capital letter. */
+const clause = (text: string): string =>
+  text.replace(/^(?!Kafka|Gregor)[A-Z](?![A-Z])/, (first) => first.toLowerCase()).replace(/\.$/, '')

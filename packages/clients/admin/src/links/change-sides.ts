@@ -1,0 +1,76 @@
+import { operation } from '../operation.ts'
+import * as s from '../schema.ts'
+import { callLinks, WAIT_MS_MAX } from './call.ts'
+import {
+  bootstrapField,
+  changeFields,
+  connectionFields,
+  partitionEnds,
+  resultFields,
+  selectionFields
+} from './fields.ts'
+
+const common = { runsOn: 'any broker', permission: { cluster: 'Alter' } } as const
+
+export const promoteLink = operation({
+  ...common,
+  name: 'link promote',
+  summary: 'Makes mirrors writable without losing a record. Fails if the source still receives writes.',
+  route: 'POST /links/{name}/promote',
+  input: s.object({
+    ...changeFields,
+    ...selectionFields,
+    fence: s.optional(s.boolean('First deny Write on the topics at the source.')),
+    waitMs: s.optional(
+      s.integer('How long to wait for lag and open transactions. Default: 30 seconds.', { min: 1, max: WAIT_MS_MAX })
+    )
+  }),
+  result: s.object({ ...resultFields, partitions: partitionEnds, fenced: s.boolean() }),
+  run: (session, input) => callLinks(session, 'promote', input)
+})
+
+export const failOverLink = operation({
+  ...common,
+  name: 'link failover',
+  summary: 'Makes mirrors writable without the source. Records that were not copied are lost.',
+  route: 'POST /links/{name}/failover',
+  input: s.object({ ...changeFields, ...selectionFields }),
+  result: s.object({
+    ...resultFields,
+    partitions: partitionEnds,
+    lostSeconds: s.nullable(s.number('The recovery point. Null if it is unknown.')),
+    completeUntilMs: s.nullable(s.number('Every record that the source had replicated by this time is here.')),
+    transactions: s.array(
+      s.object({
+        producerId: s.string(),
+        producerEpoch: s.integer(),
+        abortedIn: s.array(s.string()),
+        committedIn: s.array(s.string(), 'The partitions to which the commit marker has been copied.')
+      }),
+      'The open transactions, which are aborted.'
+    )
+  }),
+  run: (session, input) => callLinks(session, 'failover', input)
+})
+
+export const reverseLink = operation({
+  ...common,
+  name: 'link reverse',
+  summary: 'Makes the topics of this cluster, the old source, mirrors of the cluster that took them over.',
+  route: 'POST /links/{name}/reverse',
+  input: s.object({ ...changeFields, bootstrap: s.optional(bootstrapField), ...connectionFields, ...selectionFields }),
+  result: s.object({
+    ...resultFields,
+    sourceClusterId: s.string(),
+    diverged: s.array(
+      s.object({
+        ...s.partitionFields,
+        offset: s.integer('The offset at which the log is cut.'),
+        records: s.integer(),
+        isExact: s.boolean('If false, `records` is an upper bound.')
+      }),
+      'The records that only this cluster has. They are saved to `TOPIC.diverged` before the log is cut.'
+    )
+  }),
+  run: (session, input) => callLinks(session, 'reverse', input)
+})

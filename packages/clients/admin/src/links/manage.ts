@@ -1,0 +1,68 @@
+import { operation } from '../operation.ts'
+import * as s from '../schema.ts'
+import { callLinks } from './call.ts'
+import { bootstrapField, changeFields, connectionFields, resultFields, selectionFields } from './fields.ts'
+
+const common = { runsOn: 'any broker', permission: { cluster: 'Alter' }, result: s.object(resultFields) } as const
+
+export const createLink = operation({
+  ...common,
+  name: 'link create',
+  summary: 'Checks a source cluster from every broker, and starts to copy its topics.',
+  route: 'POST /links',
+  input: s.object({
+    ...changeFields,
+    bootstrap: bootstrapField,
+    ...connectionFields,
+    ...selectionFields,
+    groups: s.optional(s.array(s.name(), 'The groups whose offsets are copied, in the same notation. Default: all.')),
+    copiesAcls: s.optional(s.boolean('Default: true.')),
+    schemas: s.optional(
+      s.union(
+        [s.oneOf(['topic', 'none']), s.object({ registryUrl: s.name() })],
+        "Mirror `_schemas`, copy no schemas, or poll a registry. Default: `topic`, unless this cluster's registry is in use."
+      )
+    ),
+    keepsRecords: s.optional(s.boolean('Keep records that the source has deleted.')),
+    forwardsWrites: s.optional(s.boolean('Pass writes to the source instead of rejecting them.'))
+  }),
+  result: s.object({ ...resultFields, sourceClusterId: s.string() }),
+  run: (session, input) => callLinks(session, 'create', input)
+})
+
+export const pauseLink = operation({
+  ...common,
+  name: 'link pause',
+  summary: 'Pauses a link, or some of its topics.',
+  route: 'POST /links/{name}/pause',
+  input: s.object({ ...changeFields, ...selectionFields }),
+  run: (session, input) => callLinks(session, 'pause', input)
+})
+
+export const resumeLink = operation({
+  ...common,
+  name: 'link resume',
+  summary: 'Resumes a link, or some of its paused or stopped topics.',
+  route: 'POST /links/{name}/resume',
+  input: s.object({ ...changeFields, ...selectionFields }),
+  run: (session, input) => callLinks(session, 'resume', input)
+})
+
+export const acknowledgeIncidents = operation({
+  ...common,
+  name: 'link acknowledge',
+  summary: "Removes a link's incidents from its status.",
+  route: 'POST /links/{name}/acknowledge',
+  input: s.object(changeFields),
+  result: s.object({ ...resultFields, incidents: s.integer() }),
+  run: (session, input) => callLinks(session, 'acknowledge', input)
+})
+
+export const deleteLink = operation({
+  ...common,
+  name: 'link delete',
+  summary: 'Deletes a link that has no read-only mirrors. All topics are kept.',
+  route: 'DELETE /links/{name}',
+  input: s.object(changeFields),
+  run: (session, input) => callLinks(session, 'delete', input)
+})

@@ -1,0 +1,52 @@
+import { operation } from '../operation.ts'
+import * as s from '../schema.ts'
+import { callLinks } from './call.ts'
+import { problemFields } from './fields.ts'
+
+const progressFields = {
+  recoveryPointSeconds: s.nullable(
+    s.number('How much a failover would lose in the worst partition. Null if that is unknown, or nothing is read-only.')
+  ),
+  lag: s.nullable(s.integer("The source's offsets that are not committed here. Null if that is unknown."))
+}
+
+const mirror = s.object({
+  topic: s.string(),
+  state: s.oneOf(['copying', 'paused', 'stopped', 'promoting', 'closing', 'promoted', 'failed-over']),
+  sinceMs: s.number(),
+  partitions: s.integer(),
+  ...progressFields,
+  lostSeconds: s.nullable(s.number('The recovery point at the time of a failover.'))
+})
+
+const link = s.object({
+  name: s.string(),
+  state: s.oneOf(['running', 'paused', 'ended']),
+  bootstrap: s.array(s.string()),
+  sourceClusterId: s.string(),
+  forwardsWrites: s.boolean(),
+  copiesGroups: s.boolean('Whether the link copies the offsets of any groups.'),
+  healthy: s.boolean('False if there are problems or incidents.'),
+  ...progressFields,
+  offsetsAgeSeconds: s.nullable(s.number('The age of the group offsets that were last applied.')),
+  copiedGroups: s.integer(),
+  localGroups: s.array(s.string(), 'Groups whose offsets are not copied, because they have had members here.'),
+  missingUsers: s.array(s.string(), 'Users of the source that have no credentials here.'),
+  mirrors: s.array(mirror),
+  problems: s.array(s.object({ ...problemFields, topics: s.array(s.string(), 'Empty for the whole link.') })),
+  incidents: s.array(
+    s.object({ ...problemFields, topic: s.string(), partition: s.nullable(s.integer()), atMs: s.number() }),
+    'Events that lost or removed records. They are listed until they are acknowledged.'
+  )
+})
+
+export const describeLinks = operation({
+  name: 'link status',
+  summary: 'Returns the state, the recovery point and the problems of each link.',
+  route: 'GET /links',
+  runsOn: 'any broker',
+  permission: { cluster: 'Describe' },
+  input: s.object({ name: s.optional(s.name('Only this link.')) }),
+  result: s.object({ links: s.array(link) }),
+  run: (session, input) => callLinks(session, 'status', input)
+})

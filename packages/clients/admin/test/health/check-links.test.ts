@@ -1,0 +1,33 @@
+import { expect, test } from '@jest/globals'
+import { evaluate, type Facts } from '../../src/health/index.ts'
+import { linkProblem, withLink } from './link-facts.ts'
+import { facts } from './support.ts'
+
+const linksCheck = (change: Partial<Facts>) => evaluate(facts(change)).find(({ name }) => name === 'links')
+
+test('the check shows the recovery point of a healthy link, and is absent without links', () => {
+  expect(linksCheck(withLink({}))).toMatchObject({ summary: 'dr has a recovery point of 400 ms', findings: [] })
+  expect(linksCheck({})).toBeUndefined()
+})
+
+test('a status that could not be read, or an unknown recovery point, does not pass', () => {
+  expect(linksCheck({ links: { failure: 'timed out' } })).toMatchObject({ summary: null })
+  const unknown = withLink({ recoveryPointSeconds: null, problems: [linkProblem('recovery-point-unknown')] })
+  expect(linksCheck(unknown)).toMatchObject({ summary: null, findings: [{ condition: 'link-waits' }] })
+})
+
+test("a link's problem explains only the recovery point of the same link", () => {
+  const behind = { recoveryPointSeconds: 90 }
+  const failing = { ...behind, problems: [linkProblem('source-unreachable', ['orders'])] }
+  const { findings } = linksCheck(withLink(failing, { ...behind, name: 'other' }))!
+  expect(findings.map(({ id, causedBy }) => [id, causedBy])).toEqual([
+    ['link-fails dr source-unreachable orders', []],
+    ['link-behind dr', ['link-fails dr source-unreachable orders']],
+    ['link-behind other', []]
+  ])
+  expect(findings[0]).toMatchObject({
+    level: 'problem',
+    what: 'link dr (orders) has a problem: the source has a fault',
+    todo: 'check the source'
+  })
+})
