@@ -3,6 +3,7 @@ import { accessRoutes } from './access/index.ts'
 import { brokersRoutes } from './brokers/index.ts'
 import { configsRoutes } from './configs/index.ts'
 import { groupsRoutes } from './groups/index.ts'
+import { linksRoutes } from './links/index.ts'
 import { movesRoutes } from './moves/index.ts'
 import { overviewRoutes } from './overview/index.ts'
 import { quorumRoutes } from './quorum/index.ts'
@@ -21,6 +22,7 @@ export const consoleRoutes = (local: LocalNode): readonly Route[] => [
   ...brokersRoutes(local),
   ...quorumRoutes(local),
   ...movesRoutes,
+  ...linksRoutes,
   ...topicsRoutes(local),
   ...recordsRoutes,
   ...configsRoutes,

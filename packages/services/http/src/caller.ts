@@ -39,3 +39,6 @@ export interface Caller {
   /** Calls a route on any broker, including this one. Fails with 503 if that broker does not respond. */
   askBroker(broker: number, question: BrokerRequest): Promise<WholeResponse>
 }
+
+/** A broker responds to this relayed request without loading its routes. Earlier versions respond with status 404. */
+export const pingRequest = { method: 'GET', url: '/ping' } as const

@@ -8,7 +8,7 @@ export interface HttpRequest {
   readonly method: Method
   /** Path and query as they were sent. */
   readonly url: string
-  /** The scheme, host and port that the client used, such as `http://localhost:9644`. */
+  /** The scheme, host and port that the client used, such as `http://localhost:9644`, plus a proxy's path prefix. */
   readonly origin: string
   /** The value of `{name}` in the route's path. */
   readonly param: (name: string) => string

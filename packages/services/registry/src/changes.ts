@@ -3,6 +3,7 @@ import { type Action, requirePermission } from './access.ts'
 import type { Decision } from './core/decision.ts'
 import { deleteContext, deleteSubject, deleteVersion } from './core/deleting.ts'
 import { errors } from './core/errors.ts'
+import { importItems } from './core/importing.ts'
 import { deleteConfig, deleteMode, setConfig, setMode } from './core/settings.ts'
 import type { RegistryState } from './core/state.ts'
 import { globalScope, isValidScope } from './core/subject.ts'
@@ -31,7 +32,8 @@ const table = {
   DeleteSchemaConfig: { action: 'configure', sets: false, decide: byState(deleteConfig) },
   // In import mode, the caller chooses the schema ids, which affects all subjects because they share one id space.
   SetSchemaMode: { action: 'administer', sets: true, decide: byState(setMode) },
-  DeleteSchemaMode: { action: 'administer', sets: false, decide: byState(deleteMode) }
+  DeleteSchemaMode: { action: 'administer', sets: false, decide: byState(deleteMode) },
+  ImportSchemas: { action: 'administer', sets: true, decide: byState(importItems) }
 } as const
 
 export type ChangeName = keyof typeof table
@@ -55,7 +57,10 @@ export function admit(caller: Caller, { name, input: { scope } }: Change): void 
 
 export function audit(caller: Caller, { name, input }: Change, response: unknown): void {
   const { scope, ...requested } = input
-  const details = 'draft' in requested ? JSON.stringify(response, ['id', 'version']) : JSON.stringify(requested)
+  const details =
+    'draft' in requested
+      ? JSON.stringify(response, ['id', 'version'])
+      : JSON.stringify(requested, 'items' in requested ? ['items', 'subject', 'fields', 'id', 'version'] : undefined)
   const resource = scope === globalScope ? 'schema registry' : `subject ${scope}`
   caller.changed({ operation: name, resource, details: details.slice(0, 1000) })
 }

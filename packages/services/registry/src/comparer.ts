@@ -7,7 +7,9 @@ import { possibleEquivalents, type Proposal } from './core/registering.ts'
 import type { Version } from './core/schema.ts'
 import type { RegistryState } from './core/state.ts'
 import { contextOf } from './core/subject.ts'
+import { indexKeyOf, isLegacyForm, isOtherForm } from './compiled-forms.ts'
 import { FingerprintIndex, SCHEMAS_PER_BATCH } from './fingerprint-index.ts'
+import { remembered, type SchemaChecks } from './remembered.ts'
 
 type Facts = Omit<SchemaFacts, 'text'>
 
@@ -21,12 +23,23 @@ export interface Parsed {
 /** Compares schemas on behalf of the `core` module, which has no schema parser. Stored schemas are parsed lazily. */
 export class Comparer {
   readonly #formats: SchemaService
-  readonly #plain = new WeakMap<Version, Facts | undefined>()
-  readonly #normalized = new WeakMap<Version, Facts | undefined>()
-  readonly #indexes = new WeakMap<RegistryState, FingerprintIndex>()
+  /** Handles submitted schemas, whereas `#formats` handles stored schemas. */
+  readonly #checks: SchemaChecks
+  readonly #plain: WeakMap<Version, Facts | undefined>
+  readonly #normalized: WeakMap<Version, Facts | undefined>
+  readonly #indexes: WeakMap<RegistryState, FingerprintIndex>
 
-  constructor(formats: SchemaService) {
+  constructor(formats: SchemaService, parent?: Comparer) {
     this.#formats = formats
+    this.#checks = parent ? remembered(formats) : formats
+    this.#plain = parent ? parent.#plain : new WeakMap()
+    this.#normalized = parent ? parent.#normalized : new WeakMap()
+    this.#indexes = parent ? parent.#indexes : new WeakMap()
+  }
+
+  /** Returns a comparer for a single change. If the change is evaluated again, no check is repeated. */
+  forOneChange(): Comparer {
+    return new Comparer(this.#formats, this)
   }
 
   /** If `isLookup` is set, a schema is accepted even if registering it would no longer be allowed. */
@@ -40,7 +53,10 @@ export class Comparer {
     const stored = options.isLookup === true || sent.id !== undefined || config.validateNewSchemas === false
     const references = pinnedReferences(state, sent)
     const source = sourceOf(state, { ...sent, references })
-    const { text, ...facts } = valueOf(await this.#formats.inspect(source, { normalize, stored }))
+    // Java's serializer stops counting map entries only if it requests normalization itself. The indexes of an imported
+    // schema must not change, because records already use them.
+    const skipsMapEntries = options.normalize && sent.id === undefined
+    const { text, ...facts } = valueOf(await this.#checks.inspect(source, { normalize, stored, skipsMapEntries }))
     if (normalize) references.sort((a, b) => (a.name < b.name ? -1 : 1))
     return { proposal: { ...sent, schema: text, references }, facts, normalize }
   }
@@ -49,20 +65,26 @@ export class Comparer {
   async findAmong(
     state: RegistryState,
     sent: Proposal,
-    { normalize, versions }: { readonly normalize: boolean; readonly versions: readonly Version[] }
+    {
+      normalize,
+      versions,
+      isLookup = false
+    }: { readonly normalize: boolean; readonly versions: readonly Version[]; readonly isLookup?: boolean }
   ): Promise<Version | undefined> {
     // Most producers send the exact text of the latest version, in which case no parsing is needed.
     const best = versions[0] && state.ownerOfId(versions[0])
     const isVerbatim = best?.schema === sent.schema && best.schemaType === sent.schemaType
     if (isVerbatim && referencesText(best) === referencesText(sent)) return versions[0]
-    return this.#findSame(state, await this.parse(state, sent, { normalize, isLookup: true }), versions)
+    return this.#findSame(state, await this.parse(state, sent, { normalize, isLookup: true }), versions, isLookup)
   }
 
   async #findSame(
     state: RegistryState,
-    { proposal, facts, normalize }: Parsed,
-    versions: readonly Version[]
+    parsed: Parsed,
+    versions: readonly Version[],
+    isLookup = false
   ): Promise<Version | undefined> {
+    const { proposal, facts, normalize } = parsed
     const references = referencesText(proposal)
     const isSame = (stored: Version, known: Facts | undefined): boolean =>
       referencesText(stored) === references
@@ -70,14 +92,19 @@ export class Comparer {
         : // Avro serializers inline the referenced schemas in the schema that they send.
           references === '' && stored.schemaType === 'AVRO' && known?.resolvedFingerprint === facts.resolvedFingerprint
     const cache = normalize ? this.#normalized : this.#plain
-    for (const some of slices(versions.filter(({ schemaType }) => schemaType === proposal.schemaType))) {
+    const candidates = versions.filter(({ schemaType }) => schemaType === proposal.schemaType)
+    for (const some of slices(candidates)) {
       const owners = some.map((version) => state.ownerOfId(version))
       const unparsed = owners.filter((owner) => !cache.has(owner))
       await Promise.all(unparsed.map((owner) => this.factsOf(state, owner, normalize)))
       const index = owners.findIndex((owner) => isSame(owner, cache.get(owner)))
       if (index !== -1) return some[index]
     }
-    return undefined
+    // Earlier releases stored a Protobuf text and its compiled form separately. Each form must keep its own id, so the
+    // other form is considered only now.
+    const find = (test: (stored: Version, known: Facts | undefined, sent: Parsed) => boolean) =>
+      candidates.find((version) => test(state.ownerOfId(version), cache.get(state.ownerOfId(version)), parsed))
+    return find(isOtherForm) ?? (isLookup ? find(isLegacyForm) : undefined)
   }
 
   /** Finds the same schema under any subject in the context. For an import, only the requested id is considered. */
@@ -85,10 +112,13 @@ export class Comparer {
     const { proposal, facts } = parsed
     const index =
       this.#indexes.get(state) ??
-      new FingerprintIndex(state, async (version) => (await this.factsOf(state, version))?.fingerprint)
+      new FingerprintIndex(state, async (version) => {
+        const known = await this.factsOf(state, version)
+        return known && indexKeyOf(known)
+      })
     this.#indexes.set(state, index)
     const ids =
-      proposal.id === undefined ? await index.idsOf(contextOf(proposal.subject), facts.fingerprint) : [proposal.id]
+      proposal.id === undefined ? await index.idsOf(contextOf(proposal.subject), indexKeyOf(facts)) : [proposal.id]
     return this.#findSame(state, parsed, possibleEquivalents(state, proposal, ids))
   }
 
@@ -116,7 +146,7 @@ export class Comparer {
     const warnings: string[] = []
     for (const some of slices(versions).toReversed()) {
       const earlier = some.map((version) => ({ version: version.version, schema: sourceOf(state, version) }))
-      const verdict = valueOf(await this.#formats.check({ level, policy, candidate, earlier }))
+      const verdict = valueOf(await this.#checks.check({ level, policy, candidate, earlier }))
       if (!verdict.compatible) return verdict
       warnings.push(...verdict.warnings)
     }

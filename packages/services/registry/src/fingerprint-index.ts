@@ -1,3 +1,4 @@
+import { Semaphore } from '@gregor/base'
 import type { Version } from './core/schema.ts'
 import type { RegistryState } from './core/state.ts'
 import { contextOf } from './core/subject.ts'
@@ -10,6 +11,8 @@ export class FingerprintIndex {
   readonly #state: RegistryState
   readonly #fingerprintOf: (version: Version) => Promise<string | undefined>
   readonly #ids = new Map<string, Set<number>>()
+  /** Concurrent registrations would otherwise parse the same schemas. */
+  readonly #indexing = new Semaphore(1)
   #indexed = 0
 
   constructor(state: RegistryState, fingerprintOf: (version: Version) => Promise<string | undefined>) {
@@ -19,6 +22,11 @@ export class FingerprintIndex {
 
   /** The result may include ids that have since been deleted. */
   async idsOf(context: string, fingerprint: string): Promise<number[]> {
+    await this.#indexing.run(() => this.#catchUp())
+    return [...(this.#ids.get(`${context} ${fingerprint}`) ?? [])]
+  }
+
+  async #catchUp(): Promise<void> {
     const { arrivals } = this.#state
     for (let from = this.#indexed; from < arrivals.length; from = this.#indexed) {
       const some = arrivals.slice(from, from + SCHEMAS_PER_BATCH)
@@ -26,7 +34,6 @@ export class FingerprintIndex {
       await Promise.all(owners.map((version) => this.#add(version)))
       this.#indexed = from + some.length
     }
-    return [...(this.#ids.get(`${context} ${fingerprint}`) ?? [])]
   }
 
   async #add(version: Version): Promise<void> {

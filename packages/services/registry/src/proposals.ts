@@ -73,7 +73,7 @@ export async function lookUp(
     if (!state.versionsOf(subject).some((version) => deleted || isLive(version))) continue
     const sent = proposalOf(setting, subject, draft)
     const versions = possibleMatches(state, sent, { deleted, isLookup: true })
-    const found = await comparer.findAmong(state, sent, { normalize, versions })
+    const found = await comparer.findAmong(state, sent, { normalize, versions, isLookup: true })
     if (found !== undefined) return found
   }
   existingVersions(state, named, { deleted })

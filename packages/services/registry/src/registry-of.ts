@@ -1,7 +1,9 @@
 import type { HttpNode, Part } from '@gregor/http'
 import { SchemaProcess } from '@gregor/schemas'
+import type { ChangeName } from './changes.ts'
 import { Registry } from './registry.ts'
 import { BrokerLog } from './store/broker-log.ts'
+import { whyLinkForbids } from './store/link-guard.ts'
 
 /** The fraction of `gregor.memory.max.bytes` that the registry may use. */
 const MEMORY_SHARE = 1 / 4
@@ -10,8 +12,9 @@ const registryPart: Part<Registry> = {
   open(node) {
     const { nodeId, clock, scheduler, stopping, logger } = node
     const bytesMax = node.config.values['gregor.memory.max.bytes'] * MEMORY_SHARE
+    const whyForbidden = (change: ChangeName) => whyLinkForbids(node.metadata.image, change)
     return new Registry(
-      { nodeId, clock, scheduler, stopping, logger, bytesMax, log: new BrokerLog(node) },
+      { nodeId, clock, scheduler, stopping, logger, bytesMax, whyForbidden, log: new BrokerLog(node) },
       new SchemaProcess()
     )
   },

@@ -5,7 +5,7 @@ import { Comparer } from './comparer.ts'
 import { errors } from './core/errors.ts'
 import { effectiveConfig, existingVersion, candidateSubjectWith, unaliased, versionsTagged } from './core/queries.ts'
 import { sourceOf } from './core/references.ts'
-import { writeRulesOf } from './core/rules.ts'
+import { whyRulesForbidWriting, writeRulesOf } from './core/rules.ts'
 import { isLive, readDraft, type Reference, type Version, type VersionName } from './core/schema.ts'
 import type { RegistryState } from './core/state.ts'
 import { contextOf, qualified, topicOf } from './core/subject.ts'
@@ -61,9 +61,7 @@ export class Registry {
     const latest = withLatest ? state.versionsOf(schema.subject).findLast(isLive) : undefined
     const own = writeRulesOf(state, schema, subjects)
     const rules = own.length === 0 && latest !== undefined ? writeRulesOf(state, latest, []) : own
-    if (rules.length === 0) return undefined
-    const named = `${rules.length === 1 ? 'the rule' : 'the rules'} ${rules.slice(0, 5).join(', ').slice(0, 500)}`
-    return `Producers must run ${named}, but Gregor does not run rules. Use a serializer that runs them, and send its output with a Kafka client or as binary data.`
+    return whyRulesForbidWriting(rules)
   }
 
   /** Returns the versions that have this id or GUID and that the caller may read. Versions of `subject` come first. */

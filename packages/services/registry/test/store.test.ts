@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
+import { until } from '../../../../test/support/until.ts'
 import type { StoreRecord } from '../src/core/records.ts'
 import { Registries } from './support/registries.ts'
 import { avro, referring } from './support/schemas.ts'
@@ -48,6 +49,24 @@ test('a full registry rejects new entries until something is deleted', async () 
   expect([await register('a', large), await register('a', large), await register('b', b)]).toEqual([1, 1, 42209])
   for (const permanent of [false, true]) await ask(`DELETE /subjects/a?permanent=${permanent}`)
   expect(await register('b', b)).toBe(2)
+})
+
+test('a slow compatibility check runs only once, and does not delay changes to other subjects', async () => {
+  const registries = new Registries()
+  const { register, ask, log } = registries
+  await register('slow', { schema: '"int"' })
+  const { formats } = registries.at(log.current!.leader)
+  const check = formats.check.bind(formats)
+  const finishes: (() => void)[] = []
+  formats.check = async (question) => {
+    if (question.candidate.text === '"long"') await new Promise<void>((resolve) => finishes.push(resolve))
+    return check(question)
+  }
+  const slow = register('slow', { schema: '"long"' })
+  await until('the check has started', () => finishes.length > 0)
+  expect([await register('a', a), await ask('DELETE /subjects/a')]).toEqual([2, [1]])
+  finishes[0]!()
+  expect([await slow, finishes.length]).toEqual([3, 1])
 })
 
 describe('no id is assigned twice', () => {

@@ -1,4 +1,5 @@
-import { type HttpNode, type HttpRequest, onAbort, type Part } from '@gregor/http'
+import { onAbort } from '@gregor/base'
+import { type HttpNode, type HttpRequest, type Part } from '@gregor/http'
 import { errors } from './errors.ts'
 
 /** Limits concurrent requests of one kind to save memory. The returned function rejects requests over the limit. */

@@ -36,6 +36,8 @@ export interface BrokerReport {
   readonly clockAheadMs: number
   readonly dirs: readonly (BrokerDir & { readonly fullInMs: number | null })[]
   readonly memory: BrokerMemoryUse
+  /** The round trips to the nodes that the broker exchanges messages with, ordered by node id. */
+  readonly roundTrips: readonly { readonly peer: number; readonly rack: string | null; readonly ms: number }[]
 }
 
 export interface BrokerRow {
@@ -43,6 +45,8 @@ export interface BrokerRow {
   readonly state: BrokerState
   readonly fencedMs: number | null
   readonly rack: string | null
+  /** Null if the broker has no rack, or if no rack in the cluster has the form `site/zone`. */
+  readonly site: string | null
   readonly listeners: readonly { readonly name: string; readonly address: string; readonly protocol: string }[]
   readonly isController: boolean
   readonly isDraining: boolean

@@ -1,5 +1,5 @@
 import { fullInMs } from '@gregor/admin/health'
-import { addressText } from '@gregor/base'
+import { addressText, BrokerId, namesSite, siteOfRack } from '@gregor/base'
 import { ConfigResourceType } from '@gregor/config'
 import type { HttpNode } from '@gregor/http'
 import type { BrokerRegistration, MetadataImage } from '@gregor/metadata'
@@ -13,14 +13,16 @@ import type { BrokerReport, BrokerRow, BrokerState } from './responses.ts'
 export async function surveyBrokers(node: HttpNode, local: LocalNode): Promise<BrokerRow[]> {
   const [quorum, vitals] = await Promise.all([readQuorum(node, local), node.part(clusterVitals).read()])
   const { image } = node.metadata
+  const hasSites = [...image.brokers.values()].some(({ rack }) => namesSite(rack ?? ''))
   const brokers = Array.from(image.brokers.values(), (broker): BrokerRow => {
     const heard = vitals.find(({ id }) => id === broker.id)
     return {
       ...fromMetadata(image, broker),
+      site: hasSites && broker.rack ? siteOfRack(broker.rack) : null,
       state: stateOf(broker, heard, quorum),
       fencedMs: local.fencedMs(broker.id) ?? null,
       isController: quorum.leader?.id === broker.id,
-      report: heard === undefined ? null : reportOf(heard)
+      report: heard === undefined ? null : reportOf(image, heard)
     }
   })
   return brokers.sort((a, b) => a.id - b.id)
@@ -52,14 +54,17 @@ function stateOf(broker: BrokerRegistration, heard: ReportedVitals | undefined, 
   return heard !== undefined || inQuorum === 'leading' || inQuorum === 'following' ? 'up' : 'silent'
 }
 
-function reportOf(vitals: ReportedVitals): BrokerReport {
-  const { version, startedMs, clock, dirs, memory } = vitals
+function reportOf(image: MetadataImage, vitals: ReportedVitals): BrokerReport {
+  const { version, startedMs, clock, dirs, memory, roundTrips = [] } = vitals
   return {
     version,
     startedMs,
     clockAheadMs: Math.abs(clock.aheadMs) > clock.uncertainMs ? Math.round(clock.aheadMs) : 0,
     dirs: dirs.map((dir) => ({ ...dir, fullInMs: fullInMs(vitals, dir.path) })),
-    memory
+    memory,
+    roundTrips: roundTrips
+      .map(([peer, ms]) => ({ peer, rack: image.brokers.get(BrokerId(peer))?.rack ?? null, ms }))
+      .sort((a, b) => a.peer - b.peer)
   }
 }
 

@@ -1,6 +1,7 @@
 import { connectionFor, requestName, type Resource, resourceText } from '@gregor/admin/configs'
 import { checked } from '@gregor/client'
 import { HttpError, type HttpRequest, type Permission, permissions } from '@gregor/http'
+import { isCopiedConfig, isReadOnly, linkOf, mirrorOf } from '@gregor/metadata'
 import { DescribeConfigsApi } from '@gregor/protocol/messages/describe-configs'
 import { sourcesOf } from '../topics/topic-of.ts'
 import type { ConfigList, ConfigRow } from './responses.ts'
@@ -21,7 +22,18 @@ export function permissionOn(
 
 export async function listConfigs(request: HttpRequest): Promise<ConfigList> {
   const change = request.caller.lacks(...permissionOn(resourceOf(request), 'alterConfigs'))
-  return { configs: await configRows(request, null), denied: { change } }
+  const configs = await configRows(request, null)
+  return { configs, copied: copiedConfigs(request, configs), denied: { change } }
+}
+
+function copiedConfigs(request: HttpRequest, configs: readonly ConfigRow[]): ConfigList['copied'] {
+  const { kind, name } = resourceOf(request)
+  const { image } = request.node.metadata
+  const topic = kind === 'topic' ? image.topicByName(name) : undefined
+  const mirror = topic && mirrorOf(image, topic.id)
+  if (!isReadOnly(mirror)) return null
+  const link = linkOf(image, mirror.link)!
+  return { link: link.name, keys: configs.map(({ key }) => key).filter((key) => isCopiedConfig(key, link)) }
 }
 
 export async function configRows(request: HttpRequest, keys: readonly string[] | null): Promise<ConfigRow[]> {

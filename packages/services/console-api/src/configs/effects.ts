@@ -25,7 +25,9 @@ const harm = (text: string): ConfigEffect => ({ text, isHarmful: true })
 const remark = (text: string): ConfigEffect => ({ text, isHarmful: false })
 
 export function effectsOf(change: TopicChange): ConfigEffect[] {
-  return [retention, tier, compaction, inSyncReplicas, durability, batchSize].flatMap((effect) => effect(change) ?? [])
+  return [retention, tier, compaction, inSyncReplicas, inSyncSites, durability, batchSize].flatMap(
+    (effect) => effect(change) ?? []
+  )
 }
 
 function retention({ before, after, partitions, checkEveryMs }: TopicChange): ConfigEffect | undefined {
@@ -75,6 +77,12 @@ function inSyncReplicas({ before, after, partitions }: TopicChange): ConfigEffec
   if (least === 1) return harm('A record may be acknowledged even though it is stored on only one broker.')
   const isTight = partitions.some(({ inSync }) => inSync <= least)
   return isTight ? harm('Writes with acks=all are rejected as soon as one replica is unavailable.') : undefined
+}
+
+function inSyncSites({ before, after }: TopicChange): ConfigEffect | undefined {
+  const [was, least] = [before['min.insync.racks'], after['min.insync.racks']]
+  if (least > was) return harm(`Writes with acks=all are rejected while fewer than ${least} sites are in sync.`)
+  return least === 1 && was > 1 ? harm('The loss of a site may lose acknowledged records.') : undefined
 }
 
 function durability({ before, after }: TopicChange): ConfigEffect | undefined {

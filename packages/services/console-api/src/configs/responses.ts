@@ -17,6 +17,8 @@ export interface ConfigRow {
 
 export interface ConfigList {
   readonly configs: readonly ConfigRow[]
+  /** For a read-only mirror, the configs that can be changed only at the source. */
+  readonly copied: { readonly link: string; readonly keys: readonly string[] } | null
   readonly denied: { readonly change?: string | undefined }
 }
 

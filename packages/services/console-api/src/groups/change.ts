@@ -19,7 +19,10 @@ import {
 } from './moves.ts'
 import { storeOf } from './offset-store.ts'
 
-/** Applies the previewed offset changes, unless the group has members or its offsets have changed since the preview. */
+/**
+ * Applies the previewed offset changes, unless the offsets have changed since the preview. If the group has members,
+ * the only possible change is to delete offsets in topics that it no longer subscribes to.
+ */
 export async function moveOffsets(request: HttpRequest, group: string): Promise<HttpResponse> {
   const body = await bodyOf(request, s.object(movesFields), MOVES_BYTES_MAX)
   const requested = movesIn(body)
@@ -27,6 +30,8 @@ export async function moveOffsets(request: HttpRequest, group: string): Promise<
   if (moves.length === 0) throw new HttpError(400, 'The field "moves" must change at least one offset.')
   requirePossible(request, group, moves)
   return changeGroup(request, group, async (coordinator, state) => {
+    const topics = state?.subscription?.topics
+    if (moves.some(({ topic, to }) => to !== null || topics?.has(topic) !== false)) requireStopped(state)
     const store = storeOf(state, body.isShare ?? false)
     requireUnmoved(requested, await store.read(coordinator, group))
     await keepOffsets(request, { group, act: 'move', moves, isShare: store.isShare })
@@ -43,6 +48,7 @@ export function deleteWithUndo(request: HttpRequest, group: string): Promise<Htt
   caller.require(permissions.group.delete, group)
   return changeGroup(request, group, async (_, state) => {
     if (state === undefined) throw unknownGroup(group)
+    requireStopped(state)
     const store = storeOf(state)
     // The deletion also removes the group's offsets for topics that the caller cannot see, so save those offsets too.
     const committed = await asBroker(node, async ({ cluster, pause }) =>
@@ -55,6 +61,11 @@ export function deleteWithUndo(request: HttpRequest, group: string): Promise<Htt
       caller.changed({ operation: 'DeleteOffsets', resource: `group ${group}`, details: movesText(moves) })
     return moves.filter(({ topic }) => caller.may(permissions.topic.describe, topic))
   })
+}
+
+function requireStopped(state: GroupState | undefined): void {
+  if (state !== undefined && state.members.length > 0)
+    throw new HttpError(409, `Group ${state.id} has members. Stop its consumers first.`)
 }
 
 const groupsInChange: Part<Set<string>> = { open: () => new Set() }
@@ -74,10 +85,7 @@ async function changeGroup(
   inChange.add(group)
   try {
     const coordinator = await session.cluster.at(broker)
-    const state = await findAnyGroup(coordinator, group)
-    if (state !== undefined && state.members.length > 0)
-      throw new HttpError(409, `Group ${group} has members. Stop its consumers first.`)
-    const moves = await change(coordinator, state)
+    const moves = await change(coordinator, await findAnyGroup(coordinator, group))
     return json({ undo: moves.map(reversed).map(moveRow) } satisfies OffsetsMovedResponse)
   } finally {
     inChange.delete(group)

@@ -1,6 +1,7 @@
 import * as s from '@gregor/admin/schema'
+import type { ShareOffset } from '@gregor/admin/groups'
 import type { Finding } from '@gregor/admin/health'
-import { deadLetterFault } from '@gregor/admin/queues'
+import { deadLetterFault, stateFaults } from '@gregor/admin/queues'
 import {
   type GroupReports,
   type LeaderReport,
@@ -50,11 +51,12 @@ const findingText = ({ what, todo }: Finding): string => `${what}. What to do: $
 export async function shareFacts(
   { node, caller, session }: HttpRequest,
   group: string,
-  reports: GroupReports
+  { reports, offsets }: { readonly reports: GroupReports; readonly offsets: readonly ShareOffset[] }
 ): Promise<ShareGroupFacts> {
+  const faults = (await stateFaults(session.cluster, group, offsets)).map(findingText)
   const config = shareConfigOf(node, group)
   const topic = config['errors.deadletterqueue.topic.name']
-  if (topic === '') return { ...deliveriesIn(reports), deadLetters: null }
+  if (topic === '') return { ...deliveriesIn(reports), faults, deadLetters: null }
   const fault = await ifAllowed(deadLetterFault(session.cluster, group, topic))
   // A caller who is not allowed to describe a topic must not learn whether the topic exists.
   const isMissing =
@@ -62,6 +64,7 @@ export async function shareFacts(
   const areCopies = config['errors.deadletterqueue.copy.record.enable']
   return {
     ...deliveriesIn(reports),
+    faults,
     deadLetters: { topic, isMissing, areCopies, fault: fault === undefined ? null : findingText(fault) }
   }
 }

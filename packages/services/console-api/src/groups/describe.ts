@@ -1,16 +1,15 @@
 import {
-  committedOffsets,
   findAnyGroup,
   type GroupState,
-  isBehind,
+  lagsOfGroup,
   lagSummary,
   logEnds,
-  partitionLags,
   shareLags,
   shareOffsets,
   withMembers
 } from '@gregor/admin/groups'
-import { type Connection, listOffsets, logPlace, partitionText } from '@gregor/client'
+import { ShareLevel, shareLevelOf } from '@gregor/admin/queues'
+import type { Connection } from '@gregor/client'
 import { HttpError, type HttpRequest, permissions } from '@gregor/http'
 import type { GroupResponse, GroupPartition } from './responses.ts'
 import { reportsOf, shareFacts } from './deliveries.ts'
@@ -31,6 +30,11 @@ export async function describeGroup(request: HttpRequest, id: string): Promise<G
   const broker = await cluster.coordinatorOf(id, pause)
   const coordinator = await cluster.at(broker)
   const [group, history] = await Promise.all([findAnyGroup(coordinator, id), historyOf(request.session, id)])
+  if (group === undefined && (await shareLevelOf(cluster)) < ShareLevel.groups)
+    throw new HttpError(
+      404,
+      `Group ${id} does not exist, or it is a share group. Share groups are off in this cluster. Turn them on with \`gregor queue enable\`.`
+    )
   if (group === undefined) throw unknownGroup(id)
   const { lags, ...offsets } = await (group.type === 'share' ? startOffsets : commits)(request, coordinator, group)
   const heard = new Map(history?.members?.map(({ member, heardAtMs }) => [member, heardAtMs]))
@@ -51,48 +55,36 @@ export async function describeGroup(request: HttpRequest, id: string): Promise<G
 }
 
 async function commits(request: HttpRequest, coordinator: Connection, group: GroupState): Promise<Offsets> {
-  const committed = await committedOffsets(coordinator, group.id)
-  const [lags = []] = await withCachedSeconds(request, [await partitionLags(request.session.cluster, committed)])
-  return { lags, partitions: await partitionRows(request, lags, withMembers(lags, group.members)), share: null }
+  const [lags = []] = await withCachedSeconds(request, [(await lagsOfGroup(request.session, coordinator, group)).lags])
+  return { lags, partitions: withMembers(lags, group.members).map((lag) => partitionRow(lag, lag.member)), share: null }
 }
 
 async function startOffsets(request: HttpRequest, coordinator: Connection, { id }: GroupState): Promise<Offsets> {
   const [offsets, reports] = await Promise.all([shareOffsets(coordinator, id), reportsOf(request, { group: id })])
-  const ends = await logEnds(request.session.cluster, offsets)
-  const [lags = []] = await timedShareLags(request, [{ group: id, partitions: shareLags(offsets), reports }])
-  const byPartition = new Map(lags.map((lag) => [partitionText(lag), lag]))
-  const described = offsets.map(({ topic, partition, startOffset, lag }) => {
-    const name = partitionText({ topic, partition })
-    const lagSeconds = byPartition.get(name)?.lagSeconds ?? null
-    const { endOffset = null, stableOffset = null } = ends.get(name) ?? {}
-    return { topic, partition, committedOffset: startOffset, endOffset, stableOffset, lag, lagSeconds, member: null }
-  })
+  const partitions = shareLags(offsets, await logEnds(request.session.cluster, offsets))
+  const [lags = []] = await timedShareLags(request, [{ group: id, partitions, reports }])
   return {
     lags,
-    partitions: await partitionRows(request, lags, described),
-    share: await shareFacts(request, id, reports)
+    partitions: lags.map((lag) => partitionRow(lag, null)),
+    share: await shareFacts(request, id, { reports, offsets })
   }
 }
 
-type Described = ReturnType<typeof withMembers>[number]
-
-async function partitionRows(
-  { session }: HttpRequest,
-  lags: readonly GroupPartitionLag[],
-  described: readonly Described[]
-): Promise<GroupPartition[]> {
-  const starts = await listOffsets(session.cluster, lags.filter(isBehind), logPlace.earliest)
-  return described.map((row) => partitionRow(row, starts.get(partitionText(row))?.offset))
-}
-
-function partitionRow(described: Described, start = 0): GroupPartition {
-  const { committedOffset, endOffset, stableOffset, lag, ...rest } = described
+function partitionRow(partitionLag: GroupPartitionLag, member: string | null): GroupPartition {
+  const { topic, partition, committedOffset, endOffset, stableOffset, lag, lagSeconds } = partitionLag
+  const { expired = null, countedFrom = null, isUpperBound = false, isUnsubscribed = false } = partitionLag
   return {
-    ...rest,
+    topic,
+    partition,
     committed: digits(committedOffset),
     end: digits(endOffset),
     heldAt: stableOffset !== null && endOffset !== null && stableOffset < endOffset ? String(stableOffset) : null,
     lag: digits(lag),
-    expired: committedOffset !== null && committedOffset < start ? String(start - committedOffset) : null
+    lagSeconds,
+    expired: digits(expired),
+    countedFrom: digits(countedFrom),
+    isUpperBound,
+    isUnsubscribed,
+    member
   }
 }

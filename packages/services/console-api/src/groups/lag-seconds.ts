@@ -1,6 +1,7 @@
 import { firstTimestamp, type PartitionLag, withLagSeconds } from '@gregor/admin/groups'
 import type { FetchedRecords } from '@gregor/client'
 import { type HttpRequest, type Part, permissions } from '@gregor/http'
+import { configOf } from '../topics/topic-of.ts'
 import { RecordTimes } from './record-times.ts'
 
 /** Each read fetches an entire batch, possibly from disk. Reads that exceed these limits are left for later calls. */
@@ -11,7 +12,12 @@ type Timing = Part<RecordTimes> & { readonly timeOf: (records: FetchedRecords) =
 
 export const timingBy = (timeOf: Timing['timeOf']): Timing => ({
   timeOf,
-  open: ({ metadata }) => new RecordTimes((topic) => metadata.image.topicByName(topic)?.id)
+  open: (node) =>
+    new RecordTimes({
+      idOf: (topic) => node.metadata.image.topicByName(topic)?.id,
+      isCompacted: (topic) => configOf(node, topic)['cleanup.policy'].includes('compact'),
+      nowMs: () => node.clock.monotonicMs()
+    })
 })
 
 const byTimestamp = timingBy(firstTimestamp)
@@ -20,12 +26,18 @@ const byTimestamp = timingBy(firstTimestamp)
 export function withCachedSeconds(
   { session, node, caller }: Pick<HttpRequest, 'session' | 'node' | 'caller'>,
   groups: readonly (readonly PartitionLag[])[],
-  timing = byTimestamp
+  { timing = byTimestamp, isShare = false } = {}
 ): Promise<PartitionLag[][]> {
   const readable = new Map<string, boolean>()
   function mayRead(topic: string): boolean {
     if (!readable.has(topic)) readable.set(topic, caller.may(permissions.topic.read, topic))
     return readable.get(topic)!
   }
-  return withLagSeconds(session, groups, { ...limits, cache: node.part(timing), timeOf: timing.timeOf, mayRead })
+  return withLagSeconds(session, groups, {
+    ...limits,
+    cache: node.part(timing),
+    timeOf: timing.timeOf,
+    isShare,
+    mayRead
+  })
 }

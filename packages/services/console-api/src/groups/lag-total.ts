@@ -1,5 +1,5 @@
-import { type LagSummary, type PartitionLag, worstFirst } from '@gregor/admin/groups'
-import type { GroupRow } from './responses.ts'
+import { type LagSummary, type PartitionLag, subscribed, worstFirst } from '@gregor/admin/groups'
+import type { GroupRow, LagBound } from './responses.ts'
 
 export interface GroupPartitionLag extends PartitionLag {
   readonly scheduled?: number
@@ -17,10 +17,17 @@ export const scheduledIn = (partitions: readonly GroupPartitionLag[]): number =>
 
 export const digits = (value: number | null): string | null => (value === null ? null : String(value))
 
+export function boundOf(partitions: readonly PartitionLag[]): LagBound {
+  const isUpperBound = partitions.some((partition) => partition.isUpperBound)
+  if (subscribed(partitions).every(({ lag }) => lag !== null)) return isUpperBound ? 'upTo' : 'exact'
+  return isUpperBound || partitions.every(({ lag }) => !lag) ? 'unknown' : 'atLeast'
+}
+
 export function groupRow(group: Pick<GroupRow, 'id' | 'state' | 'type'> & LagSummary<GroupPartitionLag>): GroupRow {
-  const { id, state, type, partitions, lag, lagSeconds } = group
+  const { id, state, type, lag, lagSeconds } = group
+  const partitions = subscribed(group.partitions)
   const topics = [...new Set(partitions.map(({ topic }) => topic))]
   const isPartial = partitions.some((partition) => partition.lagSeconds === null)
   const scheduled = type === 'share' ? scheduledIn(partitions) : null
-  return { id, state, type, topics, lag: digits(lag), lagSeconds, isPartial, scheduled }
+  return { id, state, type, topics, lag: digits(lag), bound: boundOf(partitions), lagSeconds, isPartial, scheduled }
 }

@@ -4,27 +4,35 @@ import {
   lagSummary,
   type ListedGroup,
   mapInSlices,
+  subscribed,
   worstFirst
 } from '@gregor/admin/groups'
 import { groupBy } from '@gregor/base'
 import { type HttpRequest, permissions } from '@gregor/http'
 import { noReports, reportsOf } from './deliveries.ts'
 import { withCachedSeconds } from './lag-seconds.ts'
-import type { GroupPartitionLag } from './lag-total.ts'
+import { boundOf, type GroupPartitionLag } from './lag-total.ts'
+import type { LagBound } from './responses.ts'
 import { type Queue, timedShareLags } from './share-lags.ts'
 
 export interface GroupLag extends ListedGroup, LagSummary<GroupPartitionLag> {}
 
 /**
  * Omits groups that the caller is not allowed to see. If groups are omitted for another reason, `missing` says why.
- * With `seconds: false`, no records are read.
+ * With `seconds: false`, no records are read. With `topic`, only the groups and partitions of that topic are returned.
  */
 export async function groupLags(
   request: Pick<HttpRequest, 'session' | 'node' | 'caller'>,
-  { seconds = true } = {}
+  { seconds = true, topic }: { readonly seconds?: boolean; readonly topic?: string } = {}
 ): Promise<{ groups: GroupLag[]; missing: string[] }> {
   const { session, caller } = request
-  const { groups: all, missing } = await lagsInRecords(session, (id) => caller.may(permissions.group.describe, id))
+  const { groups: listed, missing } = await lagsInRecords(session, (id) => caller.may(permissions.group.describe, id))
+  const all =
+    topic === undefined
+      ? listed
+      : listed
+          .map((group) => ({ ...group, partitions: group.partitions.filter((lag) => lag.topic === topic) }))
+          .filter(({ partitions }) => partitions.length > 0)
   const timed = new Map<string, readonly GroupPartitionLag[]>()
   const queues: Queue[] = []
   if (seconds) {
@@ -48,14 +56,15 @@ export async function groupLags(
 
 export interface TopicReader extends Pick<LagSummary, 'lag' | 'lagSeconds'> {
   readonly group: string
+  readonly bound: LagBound
 }
 
-/** Maps each topic to the groups that have offsets in it. The group with the largest lag in the topic comes first. */
+/** Maps each topic to the groups that read it. The group with the largest lag in the topic comes first. */
 export function readersByTopic(groups: readonly Pick<GroupLag, 'id' | 'partitions'>[]): Map<string, TopicReader[]> {
   const readers = groups.flatMap(({ id, partitions }) =>
-    [...groupBy(partitions, ({ topic }) => topic)].map(([topic, own]) => {
+    [...groupBy(subscribed(partitions), ({ topic }) => topic)].map(([topic, own]) => {
       const { lag, lagSeconds } = lagSummary(own)
-      return { topic, group: id, lag, lagSeconds }
+      return { topic, group: id, lag, lagSeconds, bound: boundOf(own) }
     })
   )
   return groupBy(readers.sort(worstFirst), ({ topic }) => topic)

@@ -3,13 +3,13 @@ import {
   alterShareOffsets,
   commitOffsets,
   committedOffsets,
+  deleteCommittedOffsets,
+  deleteShareOffsets,
   type GroupState,
   shareOffsets,
   startsIn
 } from '@gregor/admin/groups'
-import { byTopic, checked, type CommittedOffset, type Connection, partitionText } from '@gregor/client'
-import { DeleteShareGroupOffsetsApi } from '@gregor/protocol/messages/delete-share-group-offsets'
-import { OffsetDeleteApi } from '@gregor/protocol/messages/offset-delete'
+import { type CommittedOffset, type Connection, partitionText } from '@gregor/client'
 import { destinations, type Move } from './moves.ts'
 
 export interface OffsetStore {
@@ -29,13 +29,8 @@ const commits: OffsetStore = {
   async apply(coordinator, group, moves) {
     const offsets = destinations(moves)
     if (offsets.length > 0) await commitOffsets(coordinator, group, offsets)
-    const topics = byTopic(moves.filter(({ to }) => to === null)).map(({ name, items }) => ({
-      name,
-      partitions: items.map(({ partition }) => ({ partitionIndex: partition }))
-    }))
-    if (topics.length === 0) return
-    const response = await coordinator.request(OffsetDeleteApi, { groupId: group, topics })
-    requireRemoved(group, [response, ...response.topics.flatMap(({ partitions }) => partitions)])
+    const removed = moves.filter(({ to }) => to === null)
+    if (removed.length > 0) await deleteCommittedOffsets(coordinator, group, removed)
   }
 }
 
@@ -51,10 +46,7 @@ const startOffsets: OffsetStore = {
       .filter(({ topic }) => !emptied.includes(topic))
       .map((at) => ({ ...at, offset: at.to ?? NO_START }))
     if (offsets.length > 0) await alterShareOffsets(coordinator, group, offsets)
-    if (emptied.length === 0) return
-    const topics = emptied.map((topicName) => ({ topicName }))
-    const response = await coordinator.request(DeleteShareGroupOffsetsApi, { groupId: group, topics })
-    requireRemoved(group, [response, ...response.responses])
+    if (emptied.length > 0) await deleteShareOffsets(coordinator, group, emptied)
   }
 }
 
@@ -64,8 +56,4 @@ export function emptiedTopics(moves: readonly Move[], before: readonly Committed
   return [...groupBy([...moves, ...before], ({ topic }) => topic)]
     .filter(([, places]) => places.every((place) => removed.has(partitionText(place))))
     .map(([topic]) => topic)
-}
-
-function requireRemoved(group: string, responses: readonly { readonly errorCode: number }[]): void {
-  for (const { errorCode } of responses) checked(errorCode, `offsets of group ${group} were not removed`)
 }

@@ -1,18 +1,26 @@
 import type { GroupMember } from '@gregor/admin/groups'
 import type { TopicPartition } from '@gregor/client'
 
-export interface GroupRow {
+/** Says how the reported lag in records relates to the true lag. */
+export type LagBound = 'exact' | 'atLeast' | 'upTo' | 'unknown'
+
+interface LagFigures {
+  /** Null if no partition's end offset is known. */
+  readonly lag: string | null
+  readonly bound: LagBound
+  readonly lagSeconds: number | null
+  /** True if some partitions were not measured, so the lag in seconds is a lower bound. */
+  readonly isPartial: boolean
+}
+
+export interface GroupRow extends LagFigures {
   readonly id: string
   /** Kafka's name for the state, such as Stable, Empty or Reconciling. */
   readonly state: string
   /** `classic`, `consumer` (KIP-848) or `share`. */
   readonly type: string
+  /** Omits the topics that the group no longer subscribes to. */
   readonly topics: readonly string[]
-  /** Null if no partition's end offset is known. */
-  readonly lag: string | null
-  readonly lagSeconds: number | null
-  /** True if some partitions were not measured, so the lag is a lower bound. */
-  readonly isPartial: boolean
   /** For a share group, the number of scheduled records that the leaders have read so far. Otherwise null. */
   readonly scheduled: number | null
 }
@@ -34,6 +42,12 @@ export interface GroupPartition extends TopicPartition {
   readonly lagSeconds: number | null
   /** The number of offsets that were deleted before the group read them. Null if there are none. */
   readonly expired: string | null
+  /** Set if the committed offset is missing or beyond the end of the log. The lag is counted from this offset. */
+  readonly countedFrom: string | null
+  /** True if the group's position is unknown, so the lag counts the whole log. */
+  readonly isUpperBound: boolean
+  /** True if the group has members, and none of them subscribes to the topic. */
+  readonly isUnsubscribed: boolean
   readonly member: string | null
 }
 
@@ -62,6 +76,8 @@ export interface DeliveriesResponse {
 }
 
 export interface ShareGroupFacts extends DeliveriesResponse {
+  /** The reasons why the group's state cannot be stored or read, which prevents all deliveries. */
+  readonly faults: readonly string[]
   /** Null if the group has no dead-letter topic, in which case failed records are dropped. */
   readonly deadLetters: {
     readonly topic: string

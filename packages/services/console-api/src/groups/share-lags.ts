@@ -1,4 +1,4 @@
-import { firstRecord, firstTimestamp, type PartitionLag } from '@gregor/admin/groups'
+import { firstRecord, firstTimestamp, type PartitionLag, unreadOffset } from '@gregor/admin/groups'
 import type { GroupReports } from '@gregor/admin/why'
 import { type FetchedRecords, partitionText } from '@gregor/client'
 import type { HttpRequest } from '@gregor/http'
@@ -29,7 +29,10 @@ export function withReadyLags({ partitions, reports }: Omit<Queue, 'group'>): Sh
     if (report === undefined || report.readyOffset < 0) return { ...atStart, ready: atStart }
     const { readyOffset, endOffset, counts } = report
     const left = endOffset - readyOffset
-    const ready = { ...atStart, endOffset, committedOffset: readyOffset, lag: left, lagSeconds: left === 0 ? 0 : null }
+    const { topic, partition, stableOffset } = atStart
+    const expired = Math.max(0, unreadOffset(atStart) - readyOffset)
+    const offsets = { committedOffset: readyOffset, expired, endOffset, stableOffset }
+    const ready = { topic, partition, ...offsets, lag: left, lagSeconds: left === 0 ? 0 : null }
     return { ...atStart, scheduled: counts.scheduled, ready }
   })
 }
@@ -41,6 +44,8 @@ function dueTime(records: FetchedRecords): number {
 }
 
 const byDueTime = timingBy(dueTime)
+/** Share groups need their own cache, because aborted records count for them. */
+const byWriteTime = timingBy(firstTimestamp)
 
 /**
  * Measures only the time spent waiting for a worker. This excludes any time during which a record is scheduled, in
@@ -54,8 +59,8 @@ export async function timedShareLags(
   const usesTimeHeaders = queues.map(({ group }) => shareConfigOf(request.node, group)['share.time.headers.enable'])
   const readyWhere = (wanted: boolean) =>
     lags.map((own, index) => (usesTimeHeaders[index] === wanted ? own.map(({ ready }) => ready) : []))
-  const due = await withCachedSeconds(request, readyWhere(true), byDueTime)
-  const written = await withCachedSeconds(request, readyWhere(false))
+  const due = await withCachedSeconds(request, readyWhere(true), { timing: byDueTime, isShare: true })
+  const written = await withCachedSeconds(request, readyWhere(false), { timing: byWriteTime, isShare: true })
   return lags.map((own, index) => {
     const timed = (usesTimeHeaders[index] ? due : written)[index]!
     return own.map((lag, at) => ({ ...lag, lagSeconds: timed[at]!.lagSeconds }))

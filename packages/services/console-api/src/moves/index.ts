@@ -2,7 +2,7 @@ import { progressOf } from '@gregor/admin/moves'
 import { HttpError, type HttpRequest, permissions, type Route } from '@gregor/http'
 import { addingReplicas, type MetadataImage, type PartitionImage, removingReplicas } from '@gregor/metadata'
 import { bootstrapOf } from '../brokers/survey.ts'
-import { minIsrOf } from '../partition-health.ts'
+import { topicConfigsOf } from '../partition-health.ts'
 import { route } from '../route.ts'
 import { topicOf } from '../topics/topic-of.ts'
 import type { PlacementResponse, ReassignmentsResponse } from './responses.ts'
@@ -55,7 +55,7 @@ function placement(request: HttpRequest): PlacementResponse {
   }))
   return {
     replicas: image.reassignment(topicId, partition)?.target ?? replicas,
-    minIsr: minIsrOf(request.node)(topic),
+    minIsr: topicConfigsOf(request.node)(topic)['min.insync.replicas'],
     brokers: brokers.sort((a, b) => a.id - b.id)
   }
 }

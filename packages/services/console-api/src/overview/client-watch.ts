@@ -1,34 +1,49 @@
 import type { Session } from '@gregor/admin'
 import { type GroupFacts, groupsBehind, type InternalFacts, isLate, NAMED_GROUPS_MAX } from '@gregor/admin/health'
-import { isRedriveGroup } from '@gregor/admin/queues'
 import { LruMap } from '@gregor/base'
 import { roughly } from '@gregor/base/format'
 import type { Caller, HttpNode, Part } from '@gregor/http'
+import { isRedriveGroup } from '@gregor/protocol'
 import { historyOf } from '../groups/history.ts'
-import { scheduledIn } from '../groups/lag-total.ts'
+import { groupFacts } from '../groups/facts.ts'
+import type { GroupPartitionLag } from '../groups/lag-total.ts'
 import { groupLags } from '../groups/lags.ts'
 import { openTransactions } from '../transactions/open.ts'
 import { CachedValue } from '../vitals/cached-value.ts'
 
 const GROUPS_FRESH_MS = 5000
 /** Results are cached for this long, because listing the transactions requires querying every partition. */
-const TRANSACTIONS_FRESH_MS = 15_000
+const TRANSACTIONS_FRESH_MS = 7000
 const WATCHES_MAX = 50
 /** This period is longer than the usual interval between two offset commits. */
 const TREND_MS = 120_000
+/** A group is not catching up if its worst partition has not advanced for this long, even if the others have. */
+const STUCK_MS = 60_000
+
+type Sampled = Omit<GroupFacts, 'growth'> & { readonly worstPosition?: string | undefined }
 
 /** Tracks the lag of slow groups over time, to determine whether they are falling further behind or catching up. */
 export class LagTrend {
-  #samples: { readonly atMs: number; readonly lags: ReadonlyMap<string, number | null> }[] = []
+  #samples: { readonly atMs: number; readonly groups: ReadonlyMap<string, Sampled> }[] = []
 
-  add<Group extends Omit<GroupFacts, 'growth'>>(groups: readonly Group[], nowMs: number): (Group & GroupFacts)[] {
-    const lags = new Map(groups.filter(isLate).map(({ id, lag }) => [id, lag]))
-    this.#samples = [...this.#samples.filter(({ atMs }) => nowMs - atMs <= TREND_MS), { atMs: nowMs, lags }]
+  add<Group extends Sampled>(groups: readonly Group[], nowMs: number): (Group & GroupFacts)[] {
+    const late = new Map(groups.filter(isLate).map((group) => [group.id, group]))
+    this.#samples = [...this.#samples.filter(({ atMs }) => nowMs - atMs <= TREND_MS), { atMs: nowMs, groups: late }]
     return groups.map((group) => {
-      const before = this.#samples.find((sample) => sample.lags.has(group.id))?.lags.get(group.id) ?? group.lag
-      return { ...group, growth: (group.lag ?? 0) - (before ?? 0) }
+      const { atMs = nowMs, groups: sampled } = this.#samples.find((sample) => sample.groups.has(group.id)) ?? {}
+      const before = sampled?.get(group.id) ?? group
+      const growth = (group.lag ?? 0) - (before.lag ?? 0)
+      const isStuck = nowMs - atMs >= STUCK_MS && before.worstPosition === group.worstPosition
+      return { ...group, growth: isStuck ? Math.max(0, growth) : growth }
     })
   }
+}
+
+function beyondEndIn(partitions: readonly GroupPartitionLag[]): GroupFacts['beyondEnd'] {
+  for (const { topic, partition, committedOffset, endOffset } of partitions)
+    if (endOffset !== null && committedOffset !== null && committedOffset > endOffset)
+      return { topic, partition, committedOffset, endOffset }
+  return undefined
 }
 
 async function readGroups(node: HttpNode, caller: Caller, session: Session, trend: LagTrend) {
@@ -37,11 +52,7 @@ async function readGroups(node: HttpNode, caller: Caller, session: Session, tren
   const current = groups
     // A redrive group has no workers. It only tracks which dead letters have been resent.
     .filter(({ id, type }) => type !== 'share' || !isRedriveGroup(id))
-    .map(({ id, state, lag, lagSeconds, worst, partitions }) => {
-      // Scheduled records do not count as lag until they are due.
-      const due = lag === null ? null : Math.max(0, lag - scheduledIn(partitions))
-      return { id, state, lag: due, lagSeconds, worst }
-    })
+    .map((group) => ({ ...groupFacts(group), beyondEnd: beyondEndIn(group.partitions) }))
   const items = trend.add(current, nowMs)
   const explain = async (group: (typeof items)[number]): Promise<void> => {
     const loss = (await historyOf(session, group.id))?.events.findLast(({ what }) => what === 'left')

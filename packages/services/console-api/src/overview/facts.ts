@@ -1,8 +1,17 @@
 import type { Session } from '@gregor/admin'
 import { quorumState } from '@gregor/admin/brokers'
-import { type Fact, type Facts, type InternalFacts, probeBroker, readMoves, readQueues } from '@gregor/admin/health'
+import {
+  type Fact,
+  type Facts,
+  type InternalFacts,
+  probeBroker,
+  readLinks,
+  readMoves,
+  readQueues
+} from '@gregor/admin/health'
 import { failedLeaderLogs } from '@gregor/client'
 import { type HttpNode, type HttpRequest, type Part, permissions } from '@gregor/http'
+import { hasLinks } from '@gregor/metadata'
 import { asBroker } from '../as-broker.ts'
 import { partitionFactsOf } from '../partition-health.ts'
 import { allPartitions } from '../topics/topic-of.ts'
@@ -13,11 +22,22 @@ import { clientFacts } from './client-watch.ts'
 
 const readings: Part<Map<string, CachedValue<unknown>>> = { open: () => new Map() }
 
+/** A broker that does not respond within this time is reported. The page waits a little longer for each value. */
+const PROBE_TIMEOUT_MS = 2300
+const PROBE_FRESH_MS = 250
+/** For data that takes many requests to read. A failure still appears within ten seconds. */
+const SURVEY_FRESH_MS = 4000
+
 /** Runs `read` with the broker's own permissions, and shares the result between all viewers for `freshMs`. */
-function cached<Value>(node: HttpNode, key: string, freshMs: number, read: (session: Session) => Promise<Value>) {
+function cached<Value>(
+  node: HttpNode,
+  key: string,
+  { freshMs, ...options }: { readonly freshMs: number; readonly timeoutMs?: number },
+  read: (session: Session) => Promise<Value>
+) {
   const all = node.part(readings)
-  if (!all.has(key)) all.set(key, new CachedValue(node, freshMs, () => asBroker(node, read)))
-  return all.get(key)!.get() as Promise<Fact<Value>>
+  if (!all.has(key)) all.set(key, new CachedValue(node, freshMs, () => asBroker(node, read, options)))
+  return all.get(key) as CachedValue<Value>
 }
 
 function denial({ caller }: HttpRequest) {
@@ -30,7 +50,9 @@ export async function internalFacts(request: HttpRequest): Promise<InternalFacts
   const [vitals, ofClients] = await Promise.all([node.part(clusterVitals).read(), clientFacts(node, caller)])
   // These fields contain the names of topics and groups that the caller may not be allowed to see.
   const value = vitals.map(({ stalls: _stalls, retentionUsed: _retention, tier: _tier, ...rest }) => rest)
-  return { vitals: denial(request) ?? { value }, ...ofClients }
+  const topics = [...node.metadata.image.topics.values()]
+  const hasForbiddenTopics = topics.some(({ name }) => !caller.may(permissions.topic.describe, name))
+  return { vitals: denial(request) ?? { value }, ...ofClients, hasForbiddenTopics }
 }
 
 /**
@@ -44,21 +66,34 @@ export async function factsFor(request: HttpRequest, local: LocalNode): Promise<
   const maySee = ({ topic }: { readonly topic: string }): boolean => caller.may(permissions.topic.describe, topic)
   const probes = Array.from(node.metadata.image.brokers.values(), async ({ id, rack = null, fenced, endpoints }) => {
     const broker = { id, rack, fenced, host: endpoints[0]?.host ?? '', port: endpoints[0]?.port ?? 0 }
-    const probe =
-      denied ?? (await cached(node, `${id} ${broker.host} ${broker.port}`, 2000, (own) => probeBroker(own, broker)))
+    const key = `${id} ${broker.host} ${broker.port}`
+    const timing = { freshMs: PROBE_FRESH_MS, timeoutMs: PROBE_TIMEOUT_MS }
+    const probe = denied ?? (await cached(node, key, timing, (own) => probeBroker(own, broker)).current())
     const shown = map(probe, (value) =>
-      caller.may(permissions.cluster.describeConfigs) ? value : { ...value, hasOpenNodePort: false }
+      caller.may(permissions.cluster.describeConfigs)
+        ? value
+        : { ...value, hasOpenNodePort: false, settings: undefined }
     )
     return { ...broker, fencedMs: local.fencedMs(id), probe: shown }
   })
-  const [brokers, internal, vitals, quorum, failedLogs, moves, queues] = await Promise.all([
-    Promise.all(probes),
+  const survey = { freshMs: SURVEY_FRESH_MS }
+  const readQuorum = async (): Promise<Facts['quorum']> =>
+    denied ?? cached(node, 'quorum', { freshMs: 0 }, ({ cluster }) => quorumState(cluster)).current()
+  const probing = Promise.all(probes)
+  // If a probe has timed out, the controller has missed that broker by then, so the quorum is read again.
+  const readQuorumAfterProbes = async () => {
+    const [early, probed] = await Promise.all([readQuorum(), probing])
+    return early.failure === undefined && probed.some(({ probe }) => probe.failure !== undefined) ? readQuorum() : early
+  }
+  const [brokers, internal, vitals, quorum, failedLogs, moves, queues, links] = await Promise.all([
+    probing,
     internalFacts(request),
     denied ? [] : node.part(clusterVitals).read(),
-    denied ?? cached(node, 'quorum', 0, ({ cluster }) => quorumState(cluster)),
-    cached(node, 'failed logs', 15_000, ({ cluster }) => failedLeaderLogs(cluster, allPartitions(node))),
-    denied ?? cached(node, 'moves', 10_000, readMoves),
-    denied ?? cached(node, 'queues', 10_000, readQueues)
+    readQuorumAfterProbes(),
+    cached(node, 'failed logs', survey, ({ cluster }) => failedLeaderLogs(cluster, allPartitions(node))).get(),
+    denied ?? cached(node, 'moves', survey, readMoves).get(),
+    denied ?? cached(node, 'queues', survey, readQueues).get(),
+    hasLinks(node.metadata.image) ? (denied ?? cached(node, 'links', { freshMs: 1000 }, readLinks).get()) : undefined
   ])
   const factsOf = partitionFactsOf(node)
   const partitions = allPartitions(node)
@@ -69,10 +104,12 @@ export async function factsFor(request: HttpRequest, local: LocalNode): Promise<
   return {
     ...internal,
     nowMs: node.clock.wallMs(),
+    checkedBy: node.nodeId,
     brokers: brokers.sort((a, b) => a.id - b.id),
     quorum: isLeaderLost ? { failure: `broker ${node.nodeId} does not know of a leader` } : quorum,
     partitions: { value: partitions },
     failedLogs,
+    links,
     moves: map(moves, (all) => ({
       moves: all.moves.filter(maySee),
       drains: all.drains.map((drain) => ({ ...drain, stuck: drain.stuck.filter(maySee) }))
@@ -81,9 +118,9 @@ export async function factsFor(request: HttpRequest, local: LocalNode): Promise<
       items: items.filter(
         (queue) => caller.may(permissions.group.describe, queue.state.id) && queue.partitions.every(maySee)
       ),
-      missing: missing.map(() => 'a share group could not be read')
+      missing: missing.map(() => 'some share groups could not be read')
     })),
-    tier: brokers.some(({ probe }) => probe.value?.isTiered) ? tierOf(vitals, maySee) : undefined
+    tier: brokers.some(({ probe }) => probe.value?.isTiered) ? tierOf(vitals, brokers, maySee) : undefined
   }
 }
 
@@ -91,13 +128,19 @@ const map = <From, To>(fact: Fact<From>, change: (value: From) => To): Fact<To> 
   fact.failure === undefined ? { value: change(fact.value) } : fact
 
 /** Uses the brokers' status summaries, because full reports for thousands of partitions are too large to poll. */
-function tierOf(vitals: readonly Vitals[], maySee: (place: { readonly topic: string }) => boolean): Facts['tier'] {
+function tierOf(
+  vitals: readonly Vitals[],
+  brokers: Facts['brokers'],
+  maySee: (place: { readonly topic: string }) => boolean
+): Facts['tier'] {
   const troubles = vitals.flatMap(({ tier }) => tier?.troubles ?? [])
   return {
     troubles: troubles.map((trouble) => ({ ...trouble, places: trouble.places.filter(maySee) })),
     withoutBucket: vitals.flatMap(({ id, tier }) =>
       tier?.claimProblem ? { broker: id, message: tier.claimProblem } : []
     ),
-    missing: []
+    missing: brokers.flatMap(({ id, fenced }) =>
+      fenced || vitals.some((own) => own.id === id) ? [] : `broker ${id} did not respond`
+    )
   }
 }

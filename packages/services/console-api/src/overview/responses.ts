@@ -7,7 +7,7 @@ export interface ClusterFinding extends HealthFinding {
 export type TrendName = 'bytesIn' | 'bytesOut' | 'produceP99' | 'lagSeconds'
 
 export interface OverviewResponse {
-  /** The findings that need attention, worst first. */
+  /** The findings that need attention, worst first. Each cause precedes its consequences. */
   readonly problems: readonly ClusterFinding[]
   /** Contains advice, as well as findings that are still pending. */
   readonly remarks: readonly ClusterFinding[]

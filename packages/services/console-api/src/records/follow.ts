@@ -4,17 +4,18 @@ import { type HttpResponse, eventStream, HttpError, type HttpRequest, permission
 import { bodyOf, longText } from '../input.ts'
 import { offsetsAt } from '../topics/offsets.ts'
 import { topicOf } from '../topics/topic-of.ts'
+import { describeFilter } from './filter/describe.ts'
 import type { TailProgress } from './responses.ts'
 import { chosenPartitions, silenceNotes } from './jump.ts'
 import { parsePositions } from './read/range.ts'
-import { Tail } from './read/tail.ts'
+import { Tail, type TailRows } from './read/tail.ts'
 import { TopicReader } from './read/topic-reader.ts'
 import { filterOf, readOptionsOf, viewFields } from './view.ts'
 
 /** The delay after each event that contains records. Events are limited in size, so this caps the row rate. */
 const PAUSE_MS = 1000
 const IDLE_PAUSE_MS = 300
-const nothing: TailProgress = { rows: [], notes: [], skipped: null }
+const nothing: TailRows = { rows: [], notes: [], skipped: null }
 
 export async function follow(request: HttpRequest): Promise<HttpResponse> {
   const { session, signal } = request
@@ -24,8 +25,9 @@ export async function follow(request: HttpRequest): Promise<HttpResponse> {
   // The position can also be sent in the body, because the offsets of a thousand partitions do not fit in a header.
   const positions = parsePositions(request.headers['last-event-id'] ?? fields.lastEventId ?? '')
   const tail = new Tail(positions, new TopicReader(request, topic, options).sifter(filterOf(fields)))
+  const filter = describeFilter(filterOf(fields))
 
-  async function poll(): Promise<{ progress: TailProgress | undefined; silence: string[] }> {
+  async function poll(): Promise<{ progress: TailRows | undefined; silence: string[] }> {
     const current = topicOf(request, permissions.topic.read)
     if (current.id !== topic.id) throw new HttpError(409, `Topic ${topic.name} was recreated. Reload the page.`)
     const partitions = chosenPartitions(current, fields)
@@ -38,7 +40,12 @@ export async function follow(request: HttpRequest): Promise<HttpResponse> {
   return eventStream(request, async (send) => {
     for (let reported: string | undefined; !signal.aborted;) {
       const { progress = nothing, silence } = await poll()
-      const event = { ...progress, notes: [...silence, ...progress.notes] }
+      const event: TailProgress = {
+        ...progress,
+        filter,
+        coverage: tail.coverage,
+        notes: [...silence, ...progress.notes]
+      }
       if (progress !== nothing || reported !== silence.join()) await send({ id: tail.id, data: JSON.stringify(event) })
       reported = silence.join()
       await session.pause(progress === nothing ? IDLE_PAUSE_MS : PAUSE_MS, signal)

@@ -4,6 +4,7 @@ import { follow } from './follow.ts'
 import { jump } from './jump.ts'
 import { downloadRecord, showRecord } from './one-record.ts'
 import { resendRecords } from './resend.ts'
+import { saveRecords } from './save.ts'
 import { search } from './search.ts'
 import { suggestSubjects, writeRecord } from './write.ts'
 
@@ -32,6 +33,14 @@ export const recordsRoutes: readonly Route[] = [
     permission,
     isReadOnly: true,
     handle: follow
+  },
+  {
+    method: 'POST',
+    path: apiPath(`${records}/save`),
+    doc: 'Streams the complete matching records from an offset range as JSON lines or CSV.',
+    permission,
+    isReadOnly: true,
+    handle: saveRecords
   },
   route.get(`${records}/{partition}/{offset}`, 'Shows one record as text.', permission, showRecord),
   {

@@ -7,6 +7,7 @@ import type { PartitionImage, TopicImage } from '@gregor/metadata'
 import { bodyOf, long } from '../input.ts'
 import { offsetsAt } from '../topics/offsets.ts'
 import { topicOf } from '../topics/topic-of.ts'
+import { keyBytes } from './formats/key-bytes.ts'
 import type { RecordRange } from './responses.ts'
 import { rangeText } from './read/range.ts'
 import { readOptionsOf, type View, viewFields } from './view.ts'
@@ -41,8 +42,8 @@ function namesOf(partitions: readonly PartitionImage[]): string {
 }
 
 export function chosenPartitions({ name, partitions }: TopicImage, view: View): readonly PartitionImage[] {
-  const index = view.partition ?? hashedPartition(view, partitions.length)
-  if (index === undefined) return partitions
+  const index = view.partition
+  if (index === undefined) return hashedPartitions(view, partitions)
   const chosen = partitions[index]
   if (chosen !== undefined) return [chosen]
   throw new HttpError(
@@ -51,7 +52,14 @@ export function chosenPartitions({ name, partitions }: TopicImage, view: View): 
   )
 }
 
-function hashedPartition({ hash, key = '' }: View, partitions: number): number | undefined {
-  if (hash === undefined) return undefined
-  return hash === 'crc32' ? crc32(key) % partitions : partitionOfKey(Buffer.from(key), partitions)
+/** The key `42` has one hash as text and another as a Long, so several partitions may have to be read. */
+function hashedPartitions(
+  { hash, key = '', keyAs = 'auto' }: View,
+  all: readonly PartitionImage[]
+): readonly PartitionImage[] {
+  const encodings = hash === undefined ? undefined : keyBytes(key, keyAs)
+  const indexes = encodings?.map((bytes) =>
+    hash === 'crc32' ? crc32(bytes) % all.length : partitionOfKey(bytes, all.length)
+  )
+  return all.filter(({ partition }) => indexes?.includes(partition) ?? true)
 }

@@ -21,11 +21,17 @@ const input = s.object({
  */
 export async function resendRecords(request: HttpRequest): Promise<ResentRecords> {
   const source = topicOf(request, permissions.topic.read)
-  const { to, keepsPartition = false, records = [] } = await bodyOf(request, input)
-  const target = topicOf(request, permissions.topic.write, to).name
+  const { to, keepsPartition = true, records = [] } = await bodyOf(request, input)
+  const { name: target, partitions } = topicOf(request, permissions.topic.write, to)
   if (records.length === 0 || records.length > RECORDS_MAX)
     throw new HttpError(400, `Choose 1 to ${RECORDS_MAX} records.`)
   const places = records.toSorted((a, b) => a.partition - b.partition || a.offset - b.offset)
+  const highest = places.at(-1)!.partition
+  if (keepsPartition && highest >= partitions.length)
+    throw new HttpError(
+      422,
+      `Topic ${target} has no partition ${highest}, so nothing was resent. Turn off "Keep the original partition" to partition the records by key.`
+    )
   const reader = new TopicReader(request, source)
   let written = 0
   let failure: string | null = null

@@ -1,9 +1,16 @@
-export type ReadAs = 'auto' | 'text' | 'hex'
+/** The formats of Kafka's Java serializers. */
+export type JavaFormat = 'Short' | 'Integer' | 'Long' | 'Float' | 'Double' | 'UUID'
 
-export type DatumFormat = 'null' | 'Avro' | 'Protobuf' | 'JSON Schema' | 'JSON' | 'text' | 'hex'
+export type BinaryFormat = JavaFormat | 'MessagePack' | 'CBOR'
+
+export type ReadAs = 'auto' | 'text' | 'hex' | BinaryFormat
+
+export type DatumFormat = 'null' | 'Avro' | 'Protobuf' | 'JSON Schema' | 'JSON' | 'text' | 'hex' | BinaryFormat
 
 export interface Datum {
   readonly format: DatumFormat
+  /** True if the bytes do not identify their format, so that another format may be the correct one. */
+  readonly isGuess?: boolean | undefined
   readonly text: string
   readonly isCut: boolean
   readonly bytes: number
@@ -27,7 +34,7 @@ export interface RecordRow extends RecordPlace {
 export interface OpenedRecord extends RecordRow {
   /** The list is truncated if the record has too many headers. */
   readonly headers: readonly { readonly key: string; readonly value: Datum }[]
-  /** Null if the record is too large to edit in the form. */
+  /** Null if the form cannot hold the record, because the record is too large or a header name is not text. */
   readonly draft: RecordDraft | null
 }
 
@@ -44,9 +51,12 @@ export interface DatumDraft {
   readonly message?: string | undefined
   /** The base64 payload that `text` was decoded from. It is written unchanged if it still decodes to `text`. */
   readonly original?: string | undefined
+  /** The base64 bytes before the payload, if they are not the usual prefix. Empty if a header identifies the schema. */
+  readonly prefix?: string | undefined
 }
 
 export interface RecordDraft {
+  readonly partition?: number | undefined
   readonly key: DatumDraft
   readonly value: DatumDraft
   readonly headers: readonly { readonly key: string; readonly value: DatumDraft }[]
@@ -71,7 +81,48 @@ export interface RecordRange {
 /** Why a scan stopped. The scan can be resumed unless the reason is `end`. */
 export type ScanStop = 'end' | 'full' | 'budget' | 'unreadable' | 'replaced' | 'busy'
 
-export interface ScanProgress {
+export interface FilterReading {
+  /** The filter in words. */
+  readonly text: string
+  /** The field paths that the filter compares. */
+  readonly fields: readonly string[]
+  /** Set if the filter looks like a condition, but was searched only as text. */
+  readonly problem?: string | undefined
+}
+
+/** Describes where a search may have missed a match. */
+export interface Coverage {
+  /** The number of offsets in batches that could not be opened. */
+  skipped: number
+  /** The number of rejected records whose key or value could not be decoded. `cause` describes the first of them. */
+  undecoded: number
+  cause?: string | undefined
+  /** The number of rejected records whose key or value was read as a guessed kind of number or as a guessed UUID. */
+  guessed: number
+  /** The field paths of the filter that were found in at least one record. */
+  fields: string[]
+}
+
+/** `jsonl` has decoded data, and `exact` has the JSON lines of `gregor consume --json`. */
+export type SaveFormat = 'jsonl' | 'exact' | 'csv' | 'csv-semicolon'
+
+export interface SaveProgress {
+  /** The next part of the file, and the number of records in that part. */
+  readonly text: string
+  readonly count: number
+  /** Covers the whole request so far. */
+  readonly coverage: Coverage
+  /** The fraction of the range that has been read. It is 1 only in the last event. */
+  readonly share: number
+}
+
+interface SearchFacts {
+  readonly filter?: FilterReading | undefined
+  /** Covers the whole request so far. */
+  readonly coverage: Coverage
+}
+
+export interface ScanProgress extends SearchFacts {
   /** The rows found since the previous event. */
   readonly rows: readonly RecordRow[]
   readonly notes: readonly string[]
@@ -84,7 +135,7 @@ export interface ScanProgress {
   readonly stop?: ScanStop | undefined
 }
 
-export interface TailProgress {
+export interface TailProgress extends SearchFacts {
   /** Newest first. */
   readonly rows: readonly RecordRow[]
   readonly notes: readonly string[]

@@ -1,17 +1,16 @@
 import * as s from '@gregor/admin/schema'
-import { type HttpResponse, eventStream, type HttpRequest, permissions, type SendEvents } from '@gregor/http'
+import { type HttpResponse, eventStream, HttpError, type HttpRequest, permissions, type SendEvents } from '@gregor/http'
 import { bodyOf, longText } from '../input.ts'
 import { topicOf } from '../topics/topic-of.ts'
-import type { ScanStop } from './responses.ts'
+import { describeFilter } from './filter/describe.ts'
+import type { FilterReading, ScanStop } from './responses.ts'
 import { parseRange } from './read/range.ts'
 import { Scan } from './read/scan.ts'
-import { shared } from './read/shared.ts'
+import { SLOTLESS_BYTES, slotOf } from './read/shared.ts'
 import { TopicReader } from './read/topic-reader.ts'
 import { filterOf, readOptionsOf, viewFields } from './view.ts'
 
 const REPORT_EVERY_MS = 200
-/** A scan needs a slot only after it has read this many bytes, so browsing never waits for other users' searches. */
-const SLOTLESS_BYTES = 8 << 20
 
 const input = s.object({
   ...viewFields,
@@ -27,26 +26,42 @@ export async function search(request: HttpRequest): Promise<HttpResponse> {
   const spans = parseRange(range).filter(({ partition }) => partition < topic.partitions.length)
   const sift = new TopicReader(request, topic, readOptionsOf(fields)).sifter(filterOf(fields))
   const scan = new Scan({ range: spans, order, rowsMax, bytesMax }, sift)
-  return eventStream(request, (send) => drive(request, scan, send))
+  const filter = describeFilter(filterOf(fields))
+  if (filter?.problem !== undefined && (await endsWithoutMatch(scan))) throw new HttpError(400, filter.problem)
+  return eventStream(request, (send) => drive(request, { scan, filter }, send))
 }
 
-async function drive({ node, caller, signal }: HttpRequest, scan: Scan, send: SendEvents): Promise<void> {
-  const { slots } = node.part(shared)
-  // Without authentication, users can only be distinguished by their address.
-  const user = caller.principal === 'User:ANONYMOUS' ? caller.address : caller.principal
+/** A filter that was not understood may still be text that a record contains. Only a short scan is awaited here. */
+async function endsWithoutMatch(scan: Scan): Promise<boolean> {
+  while (!scan.hasMatch && scan.bytes <= SLOTLESS_BYTES) {
+    const stop = await scan.step()
+    if (stop !== undefined) return stop !== 'budget'
+  }
+  return false
+}
+
+interface Running {
+  readonly scan: Scan
+  readonly filter: FilterReading | undefined
+}
+
+async function drive(request: HttpRequest, { scan, filter }: Running, send: SendEvents): Promise<void> {
+  const { node, signal } = request
+  const slot = slotOf(request)
+  const report = (stop?: ScanStop): Promise<void> => send({ data: JSON.stringify({ ...scan.report(stop), filter }) })
   let reportedMs = node.clock.monotonicMs()
   let stop: ScanStop | undefined
   try {
     while (stop === undefined && !signal.aborted) {
       if (node.clock.monotonicMs() - reportedMs >= REPORT_EVERY_MS) {
-        await send({ data: JSON.stringify(scan.report()) })
+        await report()
         reportedMs = node.clock.monotonicMs()
       }
-      stop = (await scan.step()) ?? (scan.bytes > SLOTLESS_BYTES ? slots.claim(user, scan) : undefined)
+      stop = (await scan.step()) ?? slot.claim(scan.bytes)
     }
   } finally {
-    slots.leave(user, scan)
+    slot.leave()
     // Send the final report even after a failure, so that the rows already found are not lost.
-    await send({ data: JSON.stringify(scan.report(stop)) })
+    await report(stop)
   }
 }

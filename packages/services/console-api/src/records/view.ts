@@ -1,10 +1,12 @@
 import * as s from '@gregor/admin/schema'
 import { longText } from '../input.ts'
+import { type Filter, filterScopes } from './filter/condition.ts'
 import type { ReadOptions } from './read/topic-reader.ts'
-import { type Filter, filterScopes } from './work/filter.ts'
 
 const SEARCH_BYTES_MAX = 1000
-const readAs = s.optional(s.oneOf(['auto', 'text', 'hex']))
+const readAs = s.optional(
+  s.oneOf(['auto', 'text', 'hex', 'Short', 'Integer', 'Long', 'Float', 'Double', 'UUID', 'MessagePack', 'CBOR'])
+)
 
 export const viewFields = {
   keyAs: readAs,

@@ -2,7 +2,7 @@ import * as s from '@gregor/admin/schema'
 import { HttpError, type HttpRequest, permissions } from '@gregor/http'
 import { registryOf, type ResolvedSchema } from '@gregor/registry'
 import { writeRecords } from '@gregor/rest'
-import { framePayload, type Payload, type SchemaSource } from '@gregor/schemas'
+import { framePayload, type Payload, readPayload, schemaHeaders, type SchemaSource } from '@gregor/schemas'
 import { bodyOf, long, longText } from '../input.ts'
 import { configOf, topicOf } from '../topics/topic-of.ts'
 import type { RecordPlace } from './responses.ts'
@@ -12,7 +12,6 @@ import { encodeText } from './encode.ts'
 const BODY_SPARE_BYTES = 1 << 20
 const HEADERS_MAX = 1000
 const SUGGESTIONS_MAX = 20
-const keyName = 'The key'
 
 const datum = s.object({
   isNull: s.optional(s.boolean()),
@@ -21,7 +20,8 @@ const datum = s.object({
   subject: s.optional(s.string()),
   schemaId: s.optional(s.id()),
   message: s.optional(longText),
-  original: s.optional(longText)
+  original: s.optional(longText),
+  prefix: s.optional(longText)
 })
 type Draft = s.Infer<typeof datum>
 
@@ -34,15 +34,32 @@ const input = s.object({
   timestamp: s.optional(long)
 })
 
+interface NewRecord extends Pick<s.Infer<typeof input>, 'partition' | 'timestamp'> {
+  key: Buffer | null
+  value: Buffer | null
+  headers: { key: string; value: Buffer | null }[]
+}
+
+interface SideDraft {
+  readonly side: 'key' | 'value'
+  readonly draft: Draft
+}
+
 export async function writeRecord(request: HttpRequest): Promise<RecordPlace> {
   const { name } = topicOf(request, permissions.topic.write)
   const fields = await bodyOf(request, input, configOf(request.node, name)['max.message.bytes'] + BODY_SPARE_BYTES)
-  const record = {
-    key: await bytesOf(request, fields.key, keyName),
-    value: await bytesOf(request, fields.value, 'The value'),
-    headers: await headersOf(request, fields.headers ?? []),
-    partition: fields.partition,
-    timestamp: fields.timestamp
+  const { partition: chosen, timestamp } = fields
+  const record: NewRecord = {
+    key: null,
+    value: null,
+    headers: headersOf(fields.headers ?? []),
+    partition: chosen,
+    timestamp
+  }
+  for (const side of ['key', 'value'] as const) {
+    const draft = fields[side]
+    if (draft.encoding === 'schema' && draft.isNull !== true) await setBySchema(request, record, { side, draft })
+    else record[side] = bytesOf(draft, `The ${side}`)
   }
   const written = (await writeRecords(request, name, [record]))[0]!
   if ('error' in written) throw written.error
@@ -52,36 +69,50 @@ export async function writeRecord(request: HttpRequest): Promise<RecordPlace> {
   return { partition, offset: String(offset) }
 }
 
-async function headersOf(request: HttpRequest, drafts: readonly s.Infer<typeof header>[]) {
+function headersOf(drafts: readonly s.Infer<typeof header>[]): NewRecord['headers'] {
   if (drafts.length > HEADERS_MAX)
     throw new HttpError(400, `A record written from the console can have at most ${HEADERS_MAX} headers.`)
-  const headers = []
-  for (const [index, { key = '', value }] of drafts.entries()) {
-    headers.push({ key, value: await bytesOf(request, value, `Header ${index + 1}`) })
-  }
-  return headers
+  return drafts.map(({ key = '', value }, index) => ({ key, value: bytesOf(value, `Header ${index + 1}`) }))
 }
 
-async function bytesOf(request: HttpRequest, draft: Draft, name: string): Promise<Buffer | null> {
+function bytesOf(draft: Draft, name: string): Buffer | null {
   if (draft.isNull === true) return null
   const { encoding } = draft
-  if (encoding === undefined) throw new HttpError(400, `${name} needs an encoding.`)
-  if (encoding === 'schema') return encodeBySchema(request, draft, name)
+  if (encoding === undefined || encoding === 'schema') throw new HttpError(400, `${name} needs an encoding.`)
   const bytes = encodeText(draft.text ?? '', encoding)
   if (!bytes.ok) throw new HttpError(422, `${name} ${bytes.error}`)
   return bytes.value
 }
 
-async function encodeBySchema(request: HttpRequest, draft: Draft, name: string): Promise<Buffer> {
-  const schema = await schemaOf(request, draft, name)
+/** A copy identifies its schema in the same way as the original, unless the user chose another schema or message type. */
+async function setBySchema(request: HttpRequest, record: NewRecord, { side, draft }: SideDraft): Promise<void> {
+  const schema = await schemaOf(request, draft, `The ${side}`)
+  const payload = await encodeBySchema(request, schema, { side, draft })
+  if (draft.prefix !== undefined && !draft.subject) {
+    const copy = Buffer.concat([Buffer.from(draft.prefix, 'base64'), payload.bytes])
+    const tag = record.headers.findLast(({ key }) => key === schemaHeaders[side])?.value
+    const read = (draft.prefix === '') === (tag != null) ? readPayload(schema.source.type, copy, tag) : undefined
+    record[side] = copy
+    if (read !== undefined && read.indexes?.join() === payload.indexes?.join()) return
+  }
+  record[side] = framePayload(schema.id, payload)
+  // If a schema header were kept too, consumers would treat the prefix as data.
+  record.headers = record.headers.filter(({ key, value }) => key !== schemaHeaders[side] || value === null)
+}
+
+async function encodeBySchema(
+  request: HttpRequest,
+  schema: ResolvedSchema,
+  { side, draft }: SideDraft
+): Promise<Payload> {
   const { id, source } = schema
-  const subject = `${request.param('topic')}-${name === keyName ? 'key' : 'value'}`
+  const name = `The ${side}`
+  const subject = `${request.param('topic')}-${side}`
   const ruleProblem = registryOf(request.node).whyNotWritable(schema, [subject])
   if (ruleProblem !== undefined) throw new HttpError(422, `${name} cannot be written with schema ${id}: ${ruleProblem}`)
   const options = { message: draft.message || undefined }
   const payload = (await registryOf(request.node).formats.encode(source, [draft.text ?? ''], options))[0]!
-  if (payload.ok)
-    return framePayload(id, (await unchanged(request, draft, { source, payload: payload.value })) ?? payload.value)
+  if (payload.ok) return (await unchanged(request, draft, { source, payload: payload.value })) ?? payload.value
   const { kind, message } = payload.error
   throw kind === 'busy'
     ? new HttpError(503, message)

@@ -1,7 +1,14 @@
 import { brokerValues } from '@gregor/config'
 import { type HttpRequest, permissions } from '@gregor/http'
-import { type PartitionImage, requiredReplicas, type TopicImage } from '@gregor/metadata'
-import { healthOf } from '../partition-health.ts'
+import {
+  forwardingOf,
+  isReadOnly,
+  mirrorOf,
+  type PartitionImage,
+  requiredReplicas,
+  type TopicImage
+} from '@gregor/metadata'
+import { healthOf, unfencedFailures } from '../partition-health.ts'
 import type { LocalNode } from '../vitals/vitals.ts'
 import type { TopicList, TopicPartitionRow, TopicPartitions, TopicRow, TopicSummary } from './responses.ts'
 import { extentsOf } from './extents.ts'
@@ -15,10 +22,10 @@ export function visibleTopics({ node, caller }: HttpRequest): TopicImage[] {
   return [...node.metadata.image.topics.values()].filter(({ name }) => caller.may(permissions.topic.describe, name))
 }
 
-/** Uses only local metadata, so it is fast even if there are thousands of topics or some brokers are down. */
-export function listTopics(request: HttpRequest): TopicList {
+/** Uses only local metadata while there is a controller, so it is fast even if there are thousands of topics. */
+export async function listTopics(request: HttpRequest, local: LocalNode): Promise<TopicList> {
   const topics = visibleTopics(request)
-    .map(rowMaker(request))
+    .map(await rowMaker(request, local))
     .toSorted((a, b) => (a.name < b.name ? -1 : 1))
   const create = mayCreateAny(request) ? undefined : 'Create on a topic or the cluster'
   return { topics, isFiltered: request.node.authorizer !== undefined, denied: { create } }
@@ -33,21 +40,24 @@ function mayCreateAny({ node, caller }: HttpRequest): boolean {
   )
 }
 
-function rowMaker({ node }: HttpRequest): (topic: TopicImage) => TopicRow {
-  const judge = healthOf(node)
-  return ({ name, partitions }) => {
+async function rowMaker({ node }: HttpRequest, local: LocalNode): Promise<(topic: TopicImage) => TopicRow> {
+  const judge = healthOf(node, await unfencedFailures(node, local))
+  return ({ id, name, partitions }) => {
+    const { image } = node.metadata
+    const mirror = mirrorOf(image, id)
     const healths = partitions.map(judge)
     return {
       name,
       isInternal: isInternal(name),
       partitions: partitions.length,
-      replicas: partitions[0] === undefined ? 0 : requiredReplicas(node.metadata.image, partitions[0]),
-      health: worstFirst.find((health) => healths.includes(health)) ?? 'inSync'
+      replicas: partitions[0] === undefined ? 0 : requiredReplicas(image, partitions[0]),
+      health: worstFirst.find((health) => healths.includes(health)) ?? 'inSync',
+      mirror: isReadOnly(mirror) ? { link: mirror.link, forwardsWrites: forwardingOf(image, id) !== undefined } : null
     }
   }
 }
 
-export function describeTopic(request: HttpRequest): TopicSummary {
+export async function describeTopic(request: HttpRequest, local: LocalNode): Promise<TopicSummary> {
   const topic = topicOf(request, permissions.topic.describe)
   const lacks = (operation: keyof typeof permissions.topic) =>
     request.caller.lacks(permissions.topic[operation], topic.name)
@@ -55,7 +65,7 @@ export function describeTopic(request: HttpRequest): TopicSummary {
   const values = brokerValues(request.node.metadata.image, request.node.nodeId, request.node.config)
   const keeps = { policy: config['cleanup.policy'], ms: config['retention.ms'], bytes: config['retention.bytes'] }
   return {
-    ...rowMaker(request)(topic),
+    ...(await rowMaker(request, local))(topic),
     isTiered: config['remote.storage.enable'],
     keeps: lacks('describeConfigs') === undefined ? keeps : null,
     undeleteMs: config['remote.storage.enable'] ? values['gregor.tier.undelete.ms'] : 0,
@@ -68,7 +78,7 @@ export async function describePartitions(request: HttpRequest, local: LocalNode)
   const topic = topicOf(request, permissions.topic.describe)
   const partitions = [...topic.partitions]
   const { starts, ends, sizes } = await extentsOf(request, partitions)
-  const judge = healthOf(node)
+  const judge = healthOf(node, await unfencedFailures(node, local))
   const rowOf = (partition: PartitionImage): TopicPartitionRow => ({
     partition: partition.partition,
     leader: partition.leader,

@@ -1,6 +1,7 @@
 import { logPlace } from '@gregor/client'
 import { type HttpRequest, type Part, permissions } from '@gregor/http'
 import type { PartitionImage, TopicImage } from '@gregor/metadata'
+import { digits } from '../groups/lag-total.ts'
 import { groupLags, readersByTopic } from '../groups/lags.ts'
 import { type Activity, nextActivity } from './activity.ts'
 import type { TopicFigures, TopicFiguresList } from './responses.ts'
@@ -31,7 +32,7 @@ export async function topicFigures(request: HttpRequest, topics: readonly TopicI
       bytes: combined(own('bytes'), (a, b) => a + b),
       recordsPerSecond: combined(own('recordsPerSecond'), (a, b) => a + b),
       lastWriteMs: combined(own('lastWriteMs'), (a, b) => Math.max(a, b)),
-      groups: readers.get(name)?.map(({ group, lag }) => ({ group, lag: lag?.toString() ?? null })) ?? none
+      groups: readers.get(name)?.map(({ group, lag, bound }) => ({ group, lag: digits(lag), bound })) ?? none
     }
   }
   return { topics: topics.map(figuresOf), denied: { bytes: request.caller.lacks(permissions.cluster.describe) } }

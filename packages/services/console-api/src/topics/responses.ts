@@ -1,4 +1,5 @@
 import type { PartitionHealth } from '@gregor/admin/health'
+import type { GroupListResponse, GroupRow, LagBound } from '../groups/responses.ts'
 
 export interface TopicRow {
   readonly name: string
@@ -6,6 +7,8 @@ export interface TopicRow {
   readonly partitions: number
   readonly replicas: number
   readonly health: PartitionHealth
+  /** Null unless the topic is a read-only mirror. */
+  readonly mirror: { readonly link: string; readonly forwardsWrites: boolean } | null
 }
 
 export interface TopicList {
@@ -24,7 +27,17 @@ export interface TopicFigures {
   /** The largest timestamp, or -1 if there are no records. */
   readonly lastWriteMs: number | null
   /** Sorted by lag, largest first. Null if no groups were found and at least one coordinator did not respond. */
-  readonly groups: readonly { readonly group: string; readonly lag: string | null }[] | null
+  readonly groups: readonly { readonly group: string; readonly lag: string | null; readonly bound: LagBound }[] | null
+}
+
+/** The lag covers only this topic. */
+export interface TopicGroup extends GroupRow {
+  /** True if the group still has offsets in the topic, but its members no longer subscribe to the topic. */
+  readonly isUnsubscribed: boolean
+}
+
+export interface TopicGroups extends GroupListResponse {
+  readonly groups: readonly TopicGroup[]
 }
 
 export interface TopicFiguresList {

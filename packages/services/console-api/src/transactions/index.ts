@@ -33,7 +33,7 @@ async function listTransactions(request: HttpRequest): Promise<TransactionsRespo
   )
   const waitingAt = (hold: TransactionHold): string[] =>
     (readers.get(partitionText(hold)) ?? [])
-      .filter(({ committedOffset }) => committedOffset <= hold.offset)
+      .filter((lag) => !lag.isUnsubscribed && (lag.countedFrom ?? lag.committedOffset ?? 0) <= hold.offset)
       .map(({ id }) => id)
   const lacksToAbort = (id: string | null) =>
     id === null ? caller.lacks(permissions.cluster.alter) : caller.lacks(permissions.transactionalId.write, id)

@@ -6,6 +6,7 @@ import type { HttpNode } from '@gregor/http'
 const WAIT_MS = 2500
 /** How long the previous value can still be served if a refresh is slow. */
 const STALE_MS = 15_000
+const noResponse = { failure: 'no response yet', isUnknown: true }
 
 /** A cached value that all viewers share. Extra browser tabs add no load, and a hung broker cannot block the page. */
 export class CachedValue<Value> {
@@ -24,7 +25,13 @@ export class CachedValue<Value> {
 
   async get(): Promise<Fact<Value>> {
     if (this.#within(this.#freshMs) === undefined) await (this.#waiting ??= this.#refresh())
-    return this.#within(this.#freshMs + STALE_MS) ?? { failure: 'no response yet', isUnknown: true }
+    return this.#within(this.#freshMs + STALE_MS) ?? noResponse
+  }
+
+  /** Like `get`, but a slow refresh makes the value unknown. Use it if the delay itself may mean that a node has failed. */
+  async current(): Promise<Fact<Value>> {
+    const outcome = await this.get()
+    return this.#waiting !== undefined && outcome.failure === undefined ? noResponse : outcome
   }
 
   #within(ageMs: number): Fact<Value> | undefined {

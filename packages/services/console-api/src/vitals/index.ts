@@ -1,10 +1,11 @@
 import type { BrokerVitals, History } from '@gregor/admin/health'
 import { type HttpNode, json, type Part, permissions, type Route } from '@gregor/http'
 import { CachedValue } from './cached-value.ts'
+import { watchPeers } from './silent-peers.ts'
 import type { LocalNode, Vitals } from './vitals.ts'
 
 const path = '/console/api/vitals'
-const FRESH_MS = 2000
+const FRESH_MS = 1000
 const TIMEOUT_MS = 5000
 
 export interface ReportedVitals extends Vitals {
@@ -19,9 +20,10 @@ export const vitalsRoutes = (local: LocalNode): readonly Route[] => [
     doc: "Returns information about this broker's disks and memory, and its recent metrics. Called by other brokers.",
     permission: 'Describe on the cluster',
     access: 'brokers',
-    async handle({ caller }) {
+    async handle({ caller, node }) {
       caller.require(permissions.cluster.describe)
-      return json(await local.vitals())
+      const [own, peers] = await Promise.all([local.vitals(), watchPeers(node)])
+      return json({ ...own, ...peers })
     }
   }
 ]
@@ -40,7 +42,7 @@ class ClusterVitals {
   async read(): Promise<ReportedVitals[]> {
     const { metadata, nodeId } = this.#node
     const live = [...metadata.image.brokers.values()].filter(({ id, fenced }) => !fenced || id === nodeId)
-    const outcomes = await Promise.all(live.map(({ id }) => this.#readingOf(id).get()))
+    const outcomes = await Promise.all(live.map(({ id }) => this.#readingOf(id).current()))
     return outcomes.flatMap(({ value }) => value ?? []).sort((a, b) => a.id - b.id)
   }
 

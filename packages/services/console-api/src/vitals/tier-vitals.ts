@@ -6,7 +6,7 @@ const PLACES_MAX = 10
 
 /** A broker's tiered storage failures. The size of this report is bounded, even if thousands of partitions fail. */
 export interface TierVitals extends Pick<TierFacts, 'troubles'> {
-  /** Set if the broker has never been able to use the bucket since startup. The value gives the reason. */
+  /** The reason why the broker has not been able to use the bucket since startup, or is getting no response from it. */
   readonly claimProblem: string | null
 }
 

@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals'
 import { lagSummary, type PartitionLag } from '@gregor/admin/groups'
+import { groupFacts } from '../../src/groups/facts.ts'
 import { groupRow, lateFirst } from '../../src/groups/lag-total.ts'
 import { readersByTopic } from '../../src/groups/lags.ts'
 import { RecordTimes } from '../../src/groups/record-times.ts'
@@ -12,7 +13,11 @@ test('an unknown lag is never reported as up to date', () => {
   expect(lagSummary([behind('a', null)])).toMatchObject({ lag: null, lagSeconds: null, worst: null })
   expect(lagSummary([behind('a', 0, 0), behind('b', 5)])).toMatchObject({ lag: 5, lagSeconds: null })
   const total = lagSummary([behind('a', 0, 0), behind('b', null)])
-  expect(groupRow({ id: 'g', state: 'Empty', type: 'classic', ...total })).toMatchObject({ lag: '0', isPartial: true })
+  expect(groupRow({ id: 'g', state: 'Empty', type: 'classic', ...total })).toMatchObject({
+    lag: '0',
+    bound: 'unknown',
+    isPartial: true
+  })
 })
 
 test("the list of a topic's consumer groups shows each group's lag in that topic only", () => {
@@ -33,7 +38,7 @@ test('only groups that are at least a minute behind move to the top of the list'
 
 test('a cached timestamp expires when its topic is recreated, and a cache entry for "no record" expires when the log grows', () => {
   let topicId = 'first'
-  const times = new RecordTimes(() => topicId)
+  const times = new RecordTimes({ idOf: () => topicId, isCompacted: () => false, nowMs: () => 0 })
   const [record, marker] = [behind('a', 5), behind('a', 1)]
   times.set(record, 1000)
   times.set(marker, Infinity)
@@ -41,4 +46,35 @@ test('a cached timestamp expires when its topic is recreated, and a cache entry 
   expect([record, marker].map((lag) => times.get({ ...lag, endOffset: 101 }))).toEqual([1000, undefined])
   topicId = 'second'
   expect(times.get(record)).toBeUndefined()
+})
+
+test('the health checks see certain lag, possible lag and unmeasured partitions separately', () => {
+  const partitions = [
+    { ...behind('stuck', 5, 600), committedOffset: null, countedFrom: 95 },
+    { ...behind('unplaced', 100, 9000), committedOffset: null, countedFrom: 0, isUpperBound: true },
+    { ...behind('dropped', null), isUnsubscribed: true },
+    { ...behind('marker', 1, 0), expired: 1 },
+    behind('leaderless', null)
+  ]
+  expect(groupFacts({ id: 'g', state: 'Stable', partitions })).toMatchObject({
+    lag: 6,
+    lagSeconds: 600,
+    isUncommitted: true,
+    unmeasured: 1,
+    expired: 0,
+    unplaced: { lag: 100, worst: { topic: 'unplaced' }, isBeyondEnd: false }
+  })
+})
+
+test('a cached timestamp is read again only if compaction may have removed its record', () => {
+  let nowMs = 0
+  const times = new RecordTimes({ idOf: (topic) => topic, isCompacted: (topic) => topic === 'a', nowMs: () => nowMs })
+  const lags = [behind('a', 5), behind('b', 5)]
+  for (const lag of lags) times.set(lag, 1000)
+  expect(lags.map((lag) => times.isStale(lag))).toEqual([false, false])
+  nowMs = 15_000
+  expect(lags.map((lag) => [times.isStale(lag), times.get(lag)])).toEqual([
+    [true, 1000],
+    [false, 1000]
+  ])
 })

@@ -17,11 +17,12 @@ const report = (partition: number, readyOffset: number) =>
 test("a share group's time lag is measured from its first ready record, or from its start offset if no leader reports one", () => {
   const offsets = [at(0, 2, 5), at(1, 2, 3), at(2, 2, 8), at(3, 2, 8), at(4, null, null)]
   const reports = { partitions: [report(0, 8), report(1, 10), report(2, -1)], missing: [] }
-  expect(withReadyLags({ partitions: shareLags(offsets), reports })).toMatchObject([
+  expect(withReadyLags({ partitions: shareLags(offsets, new Map()), reports })).toMatchObject([
     { committedOffset: 2, lag: 5, scheduled: 3, ready: { committedOffset: 8, lag: 2, lagSeconds: null } },
     { committedOffset: 2, lag: 3, scheduled: 3, ready: { lag: 0, lagSeconds: 0 } },
     { ready: { committedOffset: 2, lag: 8 } },
-    { ready: { committedOffset: 2, lag: 8 } }
+    { ready: { committedOffset: 2, lag: 8 } },
+    { ready: { committedOffset: null, lag: null } }
   ])
 })
 

@@ -2,7 +2,7 @@ import { batchesOf, buildRecordBatch, lastOffsetOf, type NewRecord } from '@greg
 import type { Sift } from '../../src/records/read/scan.ts'
 import { type FetchBatches, type Slice, Slicer } from '../../src/records/read/slices.ts'
 import { createDecoder } from '../../src/records/work/decode.ts'
-import { batchesIn, sift } from '../../src/records/work/sift.ts'
+import { batchesIn, rowOf, sift } from '../../src/records/work/sift.ts'
 
 export type TestRecord = Partial<NewRecord> & { readonly offset: number }
 
@@ -49,7 +49,7 @@ export function sifterOf(fetch: FetchBatches): Sift {
       order,
       rowsMax,
       batchBytesMax: 1 << 20,
-      decode,
+      render: (partition, record) => rowOf(partition, record, decode),
       matches: ({ value }) => value !== null
     })
 }

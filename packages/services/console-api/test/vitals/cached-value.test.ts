@@ -34,3 +34,20 @@ test('while a refresh is hanging, no new refresh is started, and callers get the
   expect(await cached.get()).toEqual({ failure: 'no response yet', isUnknown: true })
   expect(readings).toHaveLength(2)
 })
+
+test('a caller that needs the current value gets no earlier success while a refresh is hanging, but gets an earlier failure', async () => {
+  const { time, readings, cached } = setUp()
+  const afterSlowRefresh = () => {
+    time.advance(1000)
+    const pending = cached.current()
+    time.advance(2500)
+    return pending
+  }
+  const first = cached.current()
+  readings[0]!.resolve('a')
+  expect(await first).toEqual({ value: 'a' })
+  expect(await afterSlowRefresh()).toEqual({ failure: 'no response yet', isUnknown: true })
+  readings[1]!.reject(new Error('timed out'))
+  await Promise.resolve()
+  expect(await afterSlowRefresh()).toEqual({ failure: 'timed out' })
+})

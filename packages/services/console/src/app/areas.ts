@@ -35,6 +35,7 @@ export const navigation: readonly { readonly heading?: string; readonly areas: r
       { path: '/brokers', title: 'Brokers', icon: 'brokers', load: () => import('../areas/brokers/index.tsx') },
       { path: '/quorum', title: 'Quorum', icon: 'quorum', load: () => import('../areas/quorum/index.tsx') },
       { path: '/reassignments', title: 'Reassignments', icon: 'moves', load: () => import('../areas/moves/index.tsx') },
+      { path: '/links', title: 'Links', icon: 'links', load: () => import('../areas/links/index.tsx') },
       { path: '/access', title: 'Access', icon: 'lock', load: () => import('../areas/access/index.tsx') }
     ]
   }

@@ -1,3 +1,4 @@
+import { pause } from '@gregor/base'
 import type { BrokerInside } from '@gregor/kafka-api'
 import { anonymousPrincipal, principalText } from '@gregor/metadata'
 import type { Client } from '../acting/link.ts'
@@ -5,9 +6,9 @@ import { HttpError } from '../http-error.ts'
 import type { HttpNode } from '../http-node.ts'
 import type { Headers } from '../message.ts'
 import type { Route } from '../route.ts'
-import { pause } from '../waiting.ts'
 import { isFromConsole } from './browser-rules.ts'
 import { Cookies } from './cookies.ts'
+import { forwardedOf } from './forwarded.ts'
 import { type Arrival, certifiedUser, type KafkaListener, listenersFor } from './listeners.ts'
 import { passwordMechanisms, Passwords } from './passwords.ts'
 
@@ -61,7 +62,8 @@ export class Admission {
     const peer = { arrival, listeners, isConsole: isFromConsole(route, headers) }
     const identity = this.#byCookie(peer, headers) ?? (await this.#byHeader(peer, headers)) ?? withoutLogin(peer)
     if (identity === undefined && route.access !== 'guests') throw unauthorized(peer, howToLogIn(peer))
-    const isSecure = arrival.tls !== undefined || headers['origin']?.startsWith('https:') === true
+    const isSecure =
+      arrival.tls !== undefined || forwardedOf(headers).isHttps || headers['origin']?.startsWith('https:') === true
     return {
       client: clientOf(peer, identity ?? { principal: anonymousPrincipal, listener: listeners[0]! }),
       isGuest: identity === undefined,

@@ -2,9 +2,12 @@ import { ADMIN_API } from '@gregor/admin'
 import { HttpError } from '../http-error.ts'
 import type { HttpNode } from '../http-node.ts'
 import { contentTypeOf, type Headers, queryOf } from '../message.ts'
+import type { HttpRequest } from '../request.ts'
 import type { Route } from '../route.ts'
+import { forwardedOf, isProxied } from './forwarded.ts'
 
 type Settings = Pick<HttpNode, 'config' | 'metadata'>
+type BrowserRequest = Pick<HttpRequest, 'url' | 'origin' | 'headers'>
 
 /** Headers for every response. They prevent browsers from loading cross-origin content or running inline code. */
 export const safetyHeaders: Headers = {
@@ -24,17 +27,19 @@ export const isFromConsole = (route: Route, headers: Headers): boolean =>
   route.path.startsWith('/console/') || (isAdminApi(route) && headers['x-gregor-console'] !== undefined)
 
 /** Rejects cross-site requests, because a page on any site can reach every port that the user's browser can reach. */
-export function checkBrowserRules(
-  route: Route,
-  { url, headers }: { readonly url: string; readonly headers: Headers },
-  node: Settings
-): void {
+export function checkBrowserRules(route: Route, request: BrowserRequest, node: Settings): void {
+  const { url, headers } = request
   const host = headers['host']?.toLowerCase()
-  if (host !== undefined) checkHost(host, node)
+  if (host !== undefined && !isKnownHost(host, node)) {
+    throw new HttpError(
+      421,
+      `This broker does not accept the host name ${withoutPort(host)}. Add it to console.hosts, or use an IP address.`
+    )
+  }
   const isReading = route.method === 'GET'
   // Other sites may link to the console.
   if (isReading && route.access === 'guests') return
-  if (isForeign(headers, node) || (hasEffect(route, url) && mayBeForeign(headers, node))) {
+  if (isForeign(request, node) || (hasEffect(route, url) && mayBeForeign(request, node))) {
     throw new HttpError(
       403,
       'Cross-site requests are not allowed. If this broker is behind a proxy, add the host name of the proxy to console.hosts.'
@@ -43,23 +48,31 @@ export function checkBrowserRules(
   if (!isReading && (isAdminApi(route) || isFromConsole(route, headers))) checkChange(route, headers, node)
 }
 
-/** Prevents DNS rebinding, in which an attacker points a host name at this broker to forge same-site requests. */
-function checkHost(host: string, node: Settings): void {
-  const name = withoutPort(host)
-  if (name === 'localhost' || /^(?:\d+\.\d+\.\d+\.\d+|\[[\da-f:.]+\])$/.test(name)) return
-  if (namedHosts(node).some((named) => withoutPort(named) === name)) return
-  const advertised = [...node.metadata.image.brokers.values()].flatMap(({ endpoints }) => endpoints)
-  if (advertised.some((endpoint) => endpoint.host.toLowerCase() === name)) return
-  throw new HttpError(
-    421,
-    `This broker does not accept the host name ${name}. Add it to console.hosts, or use an IP address.`
-  )
+/** Returns the URL at which the client sees this broker's root path, without the last slash. */
+export function baseUrlOf(headers: Headers, isTls: boolean, node: Settings): string {
+  const { isHttps, host, prefix } = forwardedOf(headers)
+  const publicHost = host !== undefined && isKnownHost(host, node) ? host : (headers['host'] ?? 'localhost')
+  return `${isTls || isHttps ? 'https' : 'http'}://${publicHost}${prefix}`
 }
 
-function isForeign({ origin, host, 'sec-fetch-site': site }: Headers, node: Settings): boolean {
+/** Prevents DNS rebinding, in which an attacker points a host name at this broker to forge same-site requests. */
+function isKnownHost(host: string, node: Settings): boolean {
+  const name = withoutPort(host)
+  if (name === 'localhost' || /^(?:\d+\.\d+\.\d+\.\d+|\[[\da-f:.]+\])$/.test(name)) return true
+  if (namedHosts(node).some((named) => withoutPort(named) === name)) return true
+  const advertised = [...node.metadata.image.brokers.values()].flatMap(({ endpoints }) => endpoints)
+  return advertised.some((endpoint) => endpoint.host.toLowerCase() === name)
+}
+
+function isForeign({ headers, origin: own }: BrowserRequest, node: Settings): boolean {
+  const { origin, host, 'sec-fetch-site': site } = headers
   if (site === 'cross-site' || site === 'same-site') return true
   // If the browser reports a same-origin request, it does not matter whether a proxy rewrote the Host header.
   if (origin === undefined || site === 'same-origin') return false
+  // A proxy may use TLS to the broker although the browser does not.
+  const isHttps = isProxied(headers) ? forwardedOf(headers).isHttps : own.startsWith('https:')
+  // Anyone on the network path can forge an http:// page with the same host name.
+  if (isHttps && !origin.toLowerCase().startsWith('https:')) return true
   const from = /^https?:\/\/(.+)$/.exec(origin.toLowerCase())?.[1]
   return from === undefined || (from !== host?.toLowerCase() && !namedHosts(node).includes(from))
 }
@@ -69,10 +82,12 @@ function hasEffect({ consumes, joinsBy }: Route, url: string): boolean {
 }
 
 /** Without TLS, a GET request (e.g. for an image) has no Origin header, so only the Referer can prove its origin. */
-function mayBeForeign(headers: Headers, node: Settings): boolean {
+function mayBeForeign(request: BrowserRequest, node: Settings): boolean {
+  const { headers } = request
   const isBrowser = headers['user-agent']?.startsWith('Mozilla/') === true && headers['accept-language'] !== undefined
   if (!isBrowser || headers['origin'] !== undefined || headers['sec-fetch-site'] !== undefined) return false
-  return isForeign({ ...headers, origin: /^\w+:\/\/[^/]+/.exec(headers['referer'] ?? '')?.[0] ?? 'null' }, node)
+  const origin = /^\w+:\/\/[^/]+/.exec(headers['referer'] ?? '')?.[0] ?? 'null'
+  return isForeign({ ...request, headers: { ...headers, origin } }, node)
 }
 
 /** A form on another site can send a POST, but cannot set a custom header or the content type application/json. */

@@ -1,11 +1,10 @@
 import { setMaxListeners } from 'node:events'
-import { addressText, asError, type BrokerId, type HostPort, randomUuid } from '@gregor/base'
+import { addressText, asError, type BrokerId, type HostPort, pause, randomUuid } from '@gregor/base'
 import type { AdminRequest, AdminResponse } from '@gregor/admin'
 import { BrokerConnection, Cluster, type Connection, handshake, KafkaError } from '@gregor/client'
 import type { ApiVersionsResponse } from '@gregor/protocol/messages/api-versions'
 import type { OpenSession } from '../caller.ts'
 import type { HttpNode } from '../http-node.ts'
-import { pause } from '../waiting.ts'
 import type { Client, Link, LinkHandlers } from './link.ts'
 import { LinkWire } from './link-wire.ts'
 import type { Relay } from './relay.ts'
@@ -90,10 +89,15 @@ export class Sessions {
   async #http(
     client: Client,
     nodeId: number,
-    { method = 'GET', url, timeoutMs = ADMIN_TIMEOUT_MS, signal }: AdminRequest & { readonly signal: AbortSignal }
+    { method = 'GET', timeoutMs = ADMIN_TIMEOUT_MS, ...request }: AdminRequest & { readonly signal: AbortSignal }
   ): Promise<AdminResponse> {
     try {
-      const { status, headers, body } = await this.#ports.relay.ask(nodeId, client, { method, url, signal, timeoutMs })
+      const { status, headers, body } = await this.#ports.relay.ask(nodeId, client, {
+        ...request,
+        body: request.body ?? '',
+        method,
+        timeoutMs
+      })
       return { status, text: body.toString(), date: headers['date'] }
     } catch (cause) {
       throw new KafkaError(asError(cause).message, { cause })

@@ -1,12 +1,12 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { safetyHeaders } from '../access/browser-rules.ts'
+import { onAbort } from '@gregor/base'
+import { baseUrlOf, safetyHeaders } from '../access/browser-rules.ts'
 import type { Arrival } from '../access/listeners.ts'
 import { type HttpResponse, bytesOf } from '../response.ts'
 import type { HttpNode } from '../http-node.ts'
 import type { Headers } from '../message.ts'
 import type { Incoming } from '../serving/exchange.ts'
 import type { HttpService } from '../serving/service.ts'
-import { onAbort } from '../waiting.ts'
 
 export interface NodeExchange {
   readonly request: IncomingMessage
@@ -27,7 +27,7 @@ export async function serveRequest(service: HttpService, { request, response, ar
   const incoming: Incoming = {
     method: request.method!,
     url: request.url!,
-    origin: `${arrival.tls === undefined ? 'http' : 'https'}://${request.headers.host ?? 'localhost'}`,
+    origin: baseUrlOf(request.headers as Headers, arrival.tls !== undefined, service.node),
     headers: request.headers as Headers,
     chunks: () => request.iterator({ destroyOnReturn: false }),
     end

@@ -1,8 +1,7 @@
-import { asError, type Scheduler, within } from '@gregor/base'
+import { asError, onAbort, type Scheduler, within } from '@gregor/base'
 import type { BrokerMemory } from '@gregor/kafka-api'
 import { HttpError } from '../http-error.ts'
 import type { Headers } from '../message.ts'
-import { onAbort } from '../waiting.ts'
 
 export const BODY_BYTES_BY_DEFAULT = 1024 * 1024
 const ARRIVAL_MS = 10_000

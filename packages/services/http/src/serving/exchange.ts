@@ -1,10 +1,10 @@
 import { setMaxListeners } from 'node:events'
-import { invariant } from '@gregor/base'
+import { invariant, onAbort } from '@gregor/base'
 import type { OpenSession } from '../caller.ts'
 import { contentTypeOf, type Headers, queryOf } from '../message.ts'
 import type { HttpRequest } from '../request.ts'
-import { onAbort } from '../waiting.ts'
 import { type Bodies, BODY_BYTES_BY_DEFAULT, parseJsonBody } from './bodies.ts'
+import { unmarkedBody } from './byte-order-mark.ts'
 import type { Match } from './router.ts'
 
 export interface Incoming {
@@ -41,7 +41,7 @@ export function requestOf(incoming: Incoming, { route, params }: Match, context:
     isForwarded,
     query: queryOf(url),
     contentType: contentTypeOf(headers),
-    json: async (bytesMax) => parseJsonBody(await body(bytesMax)),
+    json: async (bytesMax) => parseJsonBody(await unmarkedBody(await body(bytesMax))),
     param: (name) => {
       invariant(params.has(name), 'a route is missing a parameter', { path: route.path, name })
       return params.get(name)!

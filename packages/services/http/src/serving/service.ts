@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events'
-import { within } from '@gregor/base'
+import { onAbort, within } from '@gregor/base'
 import { type BrokerInside, LogLimiter } from '@gregor/kafka-api'
 import { brokerPrincipal, SCRAM_RESOURCE_TYPE } from '@gregor/metadata'
 import { Admission } from '../access/admission.ts'
@@ -9,14 +9,14 @@ import { visits } from '../access/session-routes.ts'
 import { Callers } from '../acting/callers.ts'
 import type { Client } from '../acting/link.ts'
 import { type AcceptedRelay, type OpenRelay, Relay } from '../acting/relay.ts'
-import { type HttpResponse, type WholeResponse, whole } from '../response.ts'
+import { pingRequest } from '../caller.ts'
+import { type HttpResponse, json, type WholeResponse, whole } from '../response.ts'
 import { errorResponse, HttpError, httpErrorOf } from '../http-error.ts'
 import type { HttpNode } from '../http-node.ts'
 import { pathOf } from '../message.ts'
 import { httpMetrics } from '../metrics.ts'
 import type { HttpRequest } from '../request.ts'
 import type { Route } from '../route.ts'
-import { onAbort } from '../waiting.ts'
 import { Bodies, requirePlainBody } from './bodies.ts'
 import { type Incoming, requestOf } from './exchange.ts'
 import { Parts, stops } from './parts.ts'
@@ -134,6 +134,7 @@ export class HttpService {
 
   #respondToBroker(incoming: Incoming, client: Client): Promise<WholeResponse> {
     return this.#track(incoming, async () => {
+      if (incoming.url === pingRequest.url) return whole(json({}))
       try {
         const match = await this.#find(incoming)
         this.#checkServing(match.route, incoming)

@@ -41,6 +41,20 @@ async function start(failureDelayMs = 0) {
   return { ...node, setPassword, setCookie, cookie, statusWith }
 }
 
+test.each([
+  [{}, false],
+  [{ 'x-forwarded-proto': 'http' }, false],
+  [{ 'x-forwarded-proto': 'https' }, true],
+  [{ forwarded: 'for=10.0.0.1;proto=https' }, true]
+])('with %j, the Secure attribute of the session cookie is %s', async (given, isSecure) => {
+  const { ask } = await start()
+  const headers = { ...ofConsole, ...given }
+  const login = await ask('/console/api/session', { json: { user: 'alice', password: 'a' }, headers })
+  const logout = await ask('/console/api/session', { method: 'DELETE', headers })
+  const cookies = [login, logout].map((response) => response.headers['set-cookie']![0]!)
+  expect(cookies.map((cookie) => cookie.endsWith('; Secure'))).toEqual([isSecure, isSecure])
+})
+
 test('treats every client as anonymous if no listener requires a login', async () => {
   const { ask } = await serve(routes)
   expect((await ask('/who', { user: 'admin:x' })).json).toBe('User:ANONYMOUS')

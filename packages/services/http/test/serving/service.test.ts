@@ -5,7 +5,7 @@ import { describe, expect, test } from '@jest/globals'
 import { openHttp } from '../../../../../test/support/http.ts'
 import { until } from '../../../../../test/support/until.ts'
 import { authorizer } from '../../../../broker/kafka-api/test/support/acls.ts'
-import { content, eventStream, HttpError, json, type Part } from '../../src/index.ts'
+import { content, eventStream, HttpError, json, type Part, pingRequest } from '../../src/index.ts'
 import { route, serve } from '../support/served-node.ts'
 
 const echo = route('POST /echo', async (request) => json(await request.json()))
@@ -28,6 +28,12 @@ test('hides inter-broker routes from clients', async () => {
   const { status, service } = await serve([{ ...route('GET /inner'), access: 'brokers' }])
   expect(await status('/inner')).toBe(404)
   expect((await service.node.self.askBroker(1, { method: 'GET', url: '/inner' })).status).toBe(200)
+})
+
+test('responds to the ping of another broker without loading the routes, even before it is ready', async () => {
+  const loadRoutes = () => Promise.reject(new Error('the routes were loaded'))
+  const { service } = await serve([], { loadRoutes, whyNotServing: () => 'no quorum' })
+  expect((await service.node.self.askBroker(1, pingRequest)).status).toBe(200)
 })
 
 test('a broker that is not ready serves only the console, and does not even serve the console if the cluster has users or ACLs', async () => {

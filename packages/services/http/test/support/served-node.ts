@@ -25,7 +25,8 @@ afterEach(() => {
  */
 export async function serve(
   routes: readonly Route[],
-  options: HarnessOptions & Partial<Pick<HttpServiceOptions, 'whyNotServing' | 'openRelay'>> = {}
+  options: HarnessOptions &
+    Partial<Pick<HttpServiceOptions, 'whyNotServing' | 'openRelay' | 'listeners' | 'loadRoutes'>> = {}
 ) {
   const harness = new Harness(options)
   const service = new HttpService({

@@ -45,10 +45,21 @@ export function writeRulesOf(state: RegistryState, schema: Placed, subjects: rea
     contracts.push(one === schema ? configured(state, one.subject, one) : one)
     for (const reference of one.references) reached.add(targetOf(state, one.subject, reference))
   }
+  return writeRuleNames(contracts)
+}
+
+export function writeRuleNames(contracts: readonly Contract[]): string[] {
   const rules = contracts.flatMap((contract) =>
     ['domainRules', 'encodingRules'].flatMap((list) => activeRules(contract, list, 'WRITE'))
   )
   return [...new Set(rules.map(nameOf))]
+}
+
+/** Explains why Gregor must not encode a record to which these rules apply. Returns undefined if there are no rules. */
+export function whyRulesForbidWriting(rules: readonly string[]): string | undefined {
+  if (rules.length === 0) return undefined
+  const named = `${rules.length === 1 ? 'the rule' : 'the rules'} ${rules.slice(0, 5).join(', ').slice(0, 500)}`
+  return `Producers must run ${named}, but Gregor does not run rules. Use a serializer that runs them, and send its output with a Kafka client or as binary data.`
 }
 
 /** Condition rules are omitted, because they do not change the value. */

@@ -1,4 +1,4 @@
-import { HttpError, type HttpRequest } from '@gregor/http'
+import { HttpError, type HttpRequest, unmarkedBody } from '@gregor/http'
 import { parseJson } from '@gregor/schemas'
 import { errors } from '../core/errors.ts'
 import { type Fields, isFields } from '../core/fields.ts'
@@ -50,7 +50,10 @@ export async function readBody(request: HttpRequest): Promise<Fields> {
 }
 
 async function parseIn(charset: string, request: HttpRequest): Promise<unknown> {
-  const text = decode(await request.body(BODY_BYTES_MAX), charset)
+  const bytes = await request.body(BODY_BYTES_MAX)
+  const unmarked = await unmarkedBody(bytes)
+  // A byte order mark takes precedence over the header.
+  const text = unmarked.equals(bytes) ? decode(bytes, charset) : unmarked.toString()
   const parsed = parseJson(text, DEPTH_MAX)
   if (!parsed.ok) throw new HttpError(400, `The body is not JSON: ${parsed.error}`)
   return JSON.parse(text)

@@ -1,7 +1,10 @@
 import { asError } from '@gregor/base'
-import { type AbortedTransaction, responseText, createAbortedFilter, logPlace } from '@gregor/client'
+import { responseText, logPlace } from '@gregor/client'
 import type { HttpNode } from '@gregor/http'
+import { isReadOnly, mirrorOf } from '@gregor/metadata'
 import {
+  type AbortedTransaction,
+  createAbortedFilter,
   type Api,
   batchesOf,
   buildRecordBatch,
@@ -109,9 +112,11 @@ export class BrokerLog implements SchemasLog {
   }
 
   #knownTerm(): Term | undefined {
-    const topic = this.#node.metadata.image.topicByName(schemasTopic)
-    const partition = topic?.partitions[0]
-    return topic && partition && { topicId: topic.id, leader: partition.leader, epoch: partition.leaderEpoch }
+    const { image } = this.#node.metadata
+    const partition = image.topicByName(schemasTopic)?.partitions[0]
+    if (partition === undefined) return undefined
+    const { topicId, leader, leaderEpoch: epoch } = partition
+    return { topicId, leader, epoch, isMirror: isReadOnly(mirrorOf(image, topicId)) }
   }
 
   async #offsetAt(term: Term, timestamp: number): Promise<number> {

@@ -1,6 +1,5 @@
-import { asError, Semaphore, type Logger, yieldToEventLoop } from '@gregor/base'
-import { pause } from '@gregor/http'
-import { RegistryState } from '../core/state.ts'
+import { asError, type Logger, pause, Semaphore, yieldToEventLoop } from '@gregor/base'
+import { type LoggedRecord, RegistryState } from '../core/state.ts'
 import type { Time } from './retry-unavailable.ts'
 import { type SchemasLog, schemasTopic, type Term, Unavailable } from './schemas-log.ts'
 
@@ -15,6 +14,8 @@ interface Copy {
   readonly state: RegistryState
   next: number
   skipped: number
+  last?: LoggedRecord
+  isMirror?: boolean | undefined
 }
 
 const emptyCopy = (topicId?: string): Copy => ({ topicId, state: new RegistryState(), next: 0, skipped: 0 })
@@ -88,8 +89,10 @@ export class StoreReader {
       return undefined
     }
     const end = await log.end(term)
-    const copy = this.#mayContinue(term, end) ? this.#copy : emptyCopy(term.topicId)
+    const isValid = this.#mayContinue(term, end) && !(await this.#wasCut(term))
+    const copy = isValid ? this.#copy : emptyCopy(term.topicId)
     while (copy.next < end) await this.#readMore(term, copy)
+    copy.isMirror = term.isMirror
     this.#copy = copy
     this.#caughtUpMs = clock.monotonicMs()
     if (!this.#isTailing) void this.#tail()
@@ -101,6 +104,14 @@ export class StoreReader {
     return end === this.position || this.#ports.clock.monotonicMs() - this.#caughtUpMs < STALE_AFTER_MS
   }
 
+  /** Checks that a mirror still has the record that was applied last. */
+  async #wasCut(term: Term): Promise<boolean> {
+    const { last, isMirror } = this.#copy
+    if (last === undefined || (term.isMirror !== true && isMirror !== true)) return false
+    const [found] = (await this.#ports.log.read(term, last.offset, 0)).records
+    return JSON.stringify(found) !== JSON.stringify(last)
+  }
+
   async #readMore(term: Term, copy: Copy): Promise<void> {
     const { log, logger } = this.#ports
     const { records, next } = await log.read(term, copy.next, 0)
@@ -108,6 +119,7 @@ export class StoreReader {
     let count = 0
     for (const record of records) {
       const problem = copy.state.apply(record)
+      copy.last = record
       if (problem !== undefined && copy.skipped++ < WARNINGS_MAX) {
         logger.warn(
           { offset: record.offset },

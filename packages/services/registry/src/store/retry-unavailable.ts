@@ -1,6 +1,6 @@
-import type { Clock, Scheduler } from '@gregor/base'
+import { type Clock, pause, type Scheduler } from '@gregor/base'
 import { retry } from '@gregor/client'
-import { HttpError, pause, RETRY_TIMEOUT_MS } from '@gregor/http'
+import { HttpError, RETRY_TIMEOUT_MS } from '@gregor/http'
 import { errors } from '../core/errors.ts'
 import { schemasTopic, Unavailable } from './schemas-log.ts'
 

@@ -9,6 +9,8 @@ export interface Term {
   /** The leader's broker id, or -1 if there is none. */
   readonly leader: number
   readonly epoch: number
+  /** A link can cut the log of a mirror, and then fill it with other records. */
+  readonly isMirror?: boolean
 }
 
 export const isSameTerm = (a: Term | undefined, b: Term): boolean => a?.topicId === b.topicId && a.epoch === b.epoch

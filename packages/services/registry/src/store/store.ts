@@ -4,6 +4,7 @@ import type { Comparer } from '../comparer.ts'
 import type { Decision } from '../core/decision.ts'
 import { errors } from '../core/errors.ts'
 import type { RegistryState } from '../core/state.ts'
+import type { Setting } from '../proposals.ts'
 import { forward, isInDoubt } from './forwarding.ts'
 import { retryUnavailable } from './retry-unavailable.ts'
 import { type ReaderPorts, StoreReader } from './reader.ts'
@@ -14,6 +15,8 @@ export interface StorePorts extends ReaderPorts {
   readonly nodeId: number
   /** The registry rejects new entries once it uses more memory than this. */
   readonly bytesMax: number
+  /** Returns the reason why a change must not write anything at present. */
+  readonly whyForbidden: (change: ChangeName) => string | undefined
 }
 
 /** Provides a consistent view on every broker: a read sees every change that was acknowledged before it started. */
@@ -75,7 +78,11 @@ export class Store {
   /** Applies a change on this broker, which must be the leader. */
   async lead<Name extends ChangeName>(caller: Caller, change: Change<Name>): Promise<ResultOf<Name>> {
     admit(caller, change)
-    const { entries, result } = await this.#writer.commit((state) => this.#decide(state, caller, change))
+    const comparer = this.#comparer.forOneChange()
+    const decide = (state: RegistryState) => this.#decide({ state, caller, comparer }, change)
+    const { entries, result } = await (change.name === 'RegisterSchema'
+      ? this.#writer.prepareAndCommit(change.input.scope, decide)
+      : this.#writer.commit(decide))
     if (entries.length > 0) audit(caller, change, result)
     return result
   }
@@ -85,24 +92,29 @@ export class Store {
     if (term?.leader === this.#ports.nodeId) return this.lead(caller, change)
     if (term !== undefined) return forward(caller, term.leader, change)
     // Create the topic only if there are records to write.
-    const { entries, result } = await this.#decide(this.reader.state, caller, change)
+    const { entries, result } = await this.#decide(
+      { state: this.reader.state, caller, comparer: this.#comparer },
+      change
+    )
     if (entries.length === 0) return result
     await this.#ports.log.create()
     throw new Unavailable('it is being created')
   }
 
   async #decide<Name extends ChangeName>(
-    state: RegistryState,
-    caller: Caller,
+    setting: Setting,
     { name, input }: Change<Name>
   ): Promise<Decision<ResultOf<Name>>> {
-    const { decide, sets, action } = changes[name]
+    const { decide, sets } = changes[name]
     // Mode changes are still allowed. Otherwise nobody could free space in a registry that is both full and read-only.
-    if (sets && action !== 'administer' && state.bytes > this.#ports.bytesMax) {
+    if (sets && name !== 'SetSchemaMode' && setting.state.bytes > this.#ports.bytesMax) {
       throw errors.tooLarge(
         'The schema registry is full. Delete schemas permanently, or raise gregor.memory.max.bytes.'
       )
     }
-    return decide({ state, caller, comparer: this.#comparer }, input)
+    const decision = await decide(setting, input)
+    const why = decision.entries.length === 0 ? undefined : this.#ports.whyForbidden(name)
+    if (why !== undefined) throw errors.notPermitted(why)
+    return decision
   }
 }

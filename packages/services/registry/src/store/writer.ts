@@ -32,12 +32,40 @@ export class StoreWriter {
   readonly #ports: Ports
   readonly #reader: StoreReader
   readonly #oneAtATime = new Semaphore(1)
+  readonly #lastOfSubject = new Map<string, Promise<unknown>>()
   /** The last write, if its outcome is known. */
   #settled: { readonly term: Term; readonly end: number } | undefined
 
   constructor(ports: Ports, reader: StoreReader) {
     this.#ports = ports
     this.#reader = reader
+  }
+
+  /**
+   * Evaluates the change once before it takes its turn, so that slow schema checks do not delay other subjects. `decide`
+   * must remember the results of those checks. Changes to the same subject wait for each other, because each new
+   * version would invalidate the remembered results of the others.
+   */
+  async prepareAndCommit<Output>(
+    subject: string,
+    decide: (state: RegistryState) => Promise<Decision<Output>>
+  ): Promise<Decision<Output>> {
+    const { clock } = this.#ports
+    const deadlineMs = clock.monotonicMs() + QUEUED_MS_MAX
+    const previous = this.#lastOfSubject.get(subject)
+    const own = Promise.allSettled([previous]).then(async () => {
+      if (clock.monotonicMs() > deadlineMs) throw busy()
+      await this.#reader.catchUp()
+      // The state can change during this evaluation, so even a failure is not final.
+      await decide(this.#reader.state).catch(() => undefined)
+      return this.commit(decide)
+    })
+    this.#lastOfSubject.set(subject, own)
+    try {
+      return await own
+    } finally {
+      if (this.#lastOfSubject.get(subject) === own) this.#lastOfSubject.delete(subject)
+    }
   }
 
   commit<Output>(

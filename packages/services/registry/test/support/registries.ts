@@ -43,13 +43,23 @@ export class Registries {
   }
   nowMs = 0
   bytesMax = Infinity
+  whyForbidden: string | undefined
   readonly #registries = new Map<number, Registry>()
 
   at(nodeId: number): Registry {
     const { log, scheduler, bytesMax } = this
     const clock = { monotonicMs: () => this.nowMs, wallMs: () => this.nowMs }
     const logger = { ...silentLogger, warn: (_fields: object, text: string) => void this.warnings.push(text) }
-    const ports = { nodeId, log, scheduler, bytesMax, clock, logger, stopping: new AbortController().signal }
+    const ports = {
+      nodeId,
+      log,
+      scheduler,
+      bytesMax,
+      clock,
+      logger,
+      whyForbidden: () => this.whyForbidden,
+      stopping: new AbortController().signal
+    }
     if (!this.#registries.has(nodeId)) this.#registries.set(nodeId, new Registry(ports, inlineSchemaService()))
     return this.#registries.get(nodeId)!
   }

@@ -2,7 +2,7 @@ import * as s from '@gregor/admin/schema'
 import { expectation, fits } from '@gregor/admin/validate'
 import { isUtf8 } from 'node:buffer'
 import { parseSpan, parseTime, spanWords } from '@gregor/base/format'
-import type { HttpError, HttpRequest } from '@gregor/http'
+import { type HttpError, type HttpRequest, unmarkedBody } from '@gregor/http'
 import {
   isJsonArray,
   isJsonObject,
@@ -25,9 +25,13 @@ export function parsed(bytes: Buffer, what = 'The body'): Json {
   return result.value
 }
 
+/** Parses a request body that must not be empty. */
+export const parsedBody = async (request: HttpRequest, bytesMax: number): Promise<Json> =>
+  parsed(await unmarkedBody(await request.body(bytesMax)))
+
 /** Reads the JSON object in a request body. An empty body is treated as an empty object. */
 export async function bodyOf(request: HttpRequest, code: RestCode = RestCode.invalid): Promise<Fields> {
-  const bytes = await request.body()
+  const bytes = await unmarkedBody(await request.body())
   return new Fields(bytes.length === 0 ? new Map() : (parsed(bytes) ?? new Map()), code)
 }
 

@@ -11,7 +11,7 @@ import {
 } from '@gregor/http'
 import { errors, restErrorOf } from '../errors.ts'
 import { queueMembers } from './queue-members.ts'
-import { type Receipt, receiptsIn, receiptText } from './receipts.ts'
+import { type Receipt, receiptLines, receiptsIn, receiptText } from './receipts.ts'
 import { shareConfigOf } from './share-config.ts'
 import { requirePermissions } from './take.ts'
 
@@ -36,7 +36,10 @@ export async function acknowledge(request: HttpRequest, verdict: Verdict): Promi
     throw errors.conflict(
       `Group ${group} does not allow lock renewals. Set its share.renew.acknowledge.enable to true.`
     )
-  const receipts = await receiptsIn(await request.body(BODY_BYTES_MAX))
+  const reason = request.query.get('reason') || undefined
+  if (reason !== undefined && !isFailure(verdict))
+    throw errors.malformed(`"reason" has no effect on ${verdict}. Send it with release or reject.`)
+  const receipts = await receiptsIn(await request.body(BODY_BYTES_MAX), reason)
   const results = [...groupBy(receipts, ({ broker }) => broker)].flatMap(([broker, own]) =>
     broker === request.node.nodeId || request.isForwarded
       ? own.map((receipt) => here(request, receipt, verdict).catch(failure([receipt])))
@@ -44,6 +47,8 @@ export async function acknowledge(request: HttpRequest, verdict: Verdict): Promi
   )
   return responseOf(await Promise.all(results))
 }
+
+const isFailure = (verdict: Verdict): boolean => verdict === 'release' || verdict === 'reject'
 
 function responseOf(results: readonly Result[]): HttpResponse {
   const records = results.reduce((sum, result) => sum + result.records, 0)
@@ -66,7 +71,11 @@ async function here(request: HttpRequest, receipt: Receipt, verdict: Verdict): P
   const membership = request.node.part(queueMembers).find(receipt.member, { principal, group })
   if (membership === undefined) throw lost(`it does not match any record that ${principal} holds in group ${group}`)
   requirePermissions(request, membership)
-  const outcome = await membership.member.acknowledge(receipt.lock, verdict)
+  const outcome = await membership.member.acknowledge(
+    receipt.lock,
+    verdict,
+    isFailure(verdict) ? receipt.reason : undefined
+  )
   if (outcome.status !== 'done') throw errorOf(outcome)
   return { records: 1, lockMs: verdict === 'renew' ? outcome.lockMs : undefined }
 }
@@ -82,7 +91,7 @@ async function at(broker: number, request: HttpRequest, receipts: readonly Recei
   const { caller, node, url, signal } = request
   const isAlive = [...node.metadata.image.brokers.values()].some(({ id, fenced }) => id === broker && !fenced)
   if (!isAlive) throw lost(`its lock on broker ${broker} no longer exists`)
-  const body = receipts.map(receiptText).join('\n')
+  const body = receiptLines(receipts)
   const response = await caller.askBroker(broker, { method: 'POST', url, body, signal, timeoutMs: RETRY_TIMEOUT_MS })
   const remote = JSON.parse(response.body.toString()) as Partial<Result> & ReturnType<typeof errorBody>
   const error =

@@ -19,16 +19,20 @@ const IDLE_MS_MAX = 5000
  */
 const UNAVAILABLE_MS_MAX = 5000
 const IDLE_CHECK_MS = 1000
+/** The interval must be well below the time for which a new leader waits for the holders of locks. */
+const MAINTENANCE_MS = 3000
 
 export type Consumer = Pick<
   ShareConsumer,
-  'join' | 'subscribe' | 'take' | 'acknowledge' | 'close' | 'obstacle' | 'locksHeld'
+  'join' | 'subscribe' | 'take' | 'acknowledge' | 'close' | 'obstacle' | 'holdUp' | 'locksHeld' | 'maintainLocks'
 >
 
 export interface MemberOptions {
   readonly node: Pick<HttpNode, 'clock' | 'scheduler'>
   readonly topics: readonly string[]
   readonly priority: () => readonly string[]
+  /** Whether the group's locks survive a leader change, so that they must be taken to the new leader in time. */
+  readonly keepsEveryLock: () => boolean
   /** Called before the member joins. */
   readonly prepare: () => Promise<void>
   /** This consumer must fetch from every partition, regardless of its assignment. */
@@ -51,6 +55,7 @@ export class QueueMember {
   #isSubscribed = true
   #hasFailed = false
   #busyAtMs: number
+  #maintainAtMs = 0
   #obstacle: { readonly why: string; readonly sinceMs: number } | undefined
   #timer: Timer
   /** The number of locks that were held during the last fetch round or idle check. */
@@ -74,13 +79,17 @@ export class QueueMember {
     return taken
   }
 
-  acknowledge(lock: number, verdict: Verdict): Promise<Outcome> {
+  acknowledge(lock: number, verdict: Verdict, errorText?: string): Promise<Outcome> {
     this.#busyAtMs = this.#nowMs
-    return this.#options.consumer.acknowledge(lock, verdict)
+    return this.#options.consumer.acknowledge(lock, verdict, errorText)
   }
 
   async release(deliveries: readonly Delivery[]): Promise<void> {
-    await Promise.all(deliveries.map(({ lock }) => this.acknowledge(lock, 'release')))
+    await Promise.all(
+      deliveries.map(({ lock }) =>
+        this.acknowledge(lock, 'release', 'the HTTP worker disconnected before it received the job')
+      )
+    )
   }
 
   close(): Promise<void> {
@@ -127,17 +136,18 @@ export class QueueMember {
   }
 
   #noteObstacle(): void {
-    const why = this.#options.consumer.obstacle
+    const { obstacle, holdUp } = this.#options.consumer
+    const why = obstacle ?? holdUp
     this.#obstacle = why === undefined ? undefined : { why, sinceMs: this.#obstacle?.sinceMs ?? this.#nowMs }
-    if (why !== undefined) this.#subscribe(true)
+    if (obstacle !== undefined) this.#subscribe(true)
   }
 
-  /** An empty response is sent only if all partitions were polled. */
+  /** An empty response is sent only if all partitions were polled and none of them withheld records. */
   #respondEmpty(taker: Taker): void {
     if (this.#obstacle === undefined) return taker.resolve([])
     const { why, sinceMs } = this.#obstacle
     if (this.#nowMs - sinceMs < UNAVAILABLE_MS_MAX) return
-    taker.reject(errors.unavailable(`Some partitions are unavailable (${why}). Try again.`))
+    taker.reject(errors.unavailable(`Some partitions cannot deliver records (${why}). Try again.`))
   }
 
   #subscribe(isSubscribed: boolean): void {
@@ -152,6 +162,13 @@ export class QueueMember {
     const isIdle = this.#hasFailed || this.#nowMs - this.#busyAtMs >= IDLE_MS_MAX
     if (isIdle && !this.#isServing && this.locksHeld === 0) return onIdle()
     if (this.#hasJoined && this.#obstacle === undefined) this.#subscribe(false)
+    if (this.locksHeld > 0 && this.#nowMs >= this.#maintainAtMs && this.#options.keepsEveryLock()) void this.#maintain()
     this.#timer = node.scheduler.after(IDLE_CHECK_MS, this.#checkIdle)
+  }
+
+  async #maintain(): Promise<void> {
+    this.#maintainAtMs = Infinity
+    await this.#options.consumer.maintainLocks()
+    this.#maintainAtMs = this.#nowMs + MAINTENANCE_MS
   }
 }

@@ -1,5 +1,6 @@
 import { beginAtEarliest } from '@gregor/admin/queues'
 import { retry, ShareConsumer } from '@gregor/client'
+import { keepsEveryLock } from '@gregor/config'
 import type { Caller, HttpNode, Part } from '@gregor/http'
 import { HTTP_MEMBER_CLIENT_PREFIX } from '@gregor/protocol'
 import { errors } from '../errors.ts'
@@ -8,7 +9,7 @@ import { QueueMember } from './queue-member.ts'
 import { MEMBER_KEY_BYTES } from './receipts.ts'
 import { shareConfigOf } from './share-config.ts'
 
-/** How long an acknowledgement waits for a partition to get a new leader. This applies to groups with key ordering. */
+/** How long an acknowledgement waits for a partition to get a new leader, if that leader honors the lock. */
 const NEW_LEADER_WAIT_MS = 3000
 
 const MEMBERS_MAX = 200
@@ -84,11 +85,14 @@ class QueueMembers {
     const key = Buffer.from(node.random.bytes(MEMBER_KEY_BYTES)).toString('hex')
     const remark = (why: string): void => node.logger.warn({ group, why }, 'cannot deliver records to HTTP workers')
     const session = { ...caller.openSession({ clientId: HTTP_MEMBER_CLIENT_PREFIX + node.nodeId }), remark }
+    const keepsLocks = (): boolean => keepsEveryLock(shareConfigOf(node, group))
     const consumer = new ShareConsumer(session, {
       group,
       topics,
       everyPartition: true,
-      newLeaderWaitMs: () => (shareConfigOf(node, group)['share.ordering'] === 'key' ? NEW_LEADER_WAIT_MS : 0),
+      newLeaderWaitMs: () =>
+        keepsLocks() || shareConfigOf(node, group)['share.ordering'] === 'key' ? NEW_LEADER_WAIT_MS : 0,
+      keepsEveryLock: keepsLocks,
       unpack: unpackLimits
     })
     const close = (): Promise<void> => {
@@ -99,6 +103,7 @@ class QueueMembers {
       node,
       topics,
       consumer,
+      keepsEveryLock: keepsLocks,
       prepare: () => retry(session, () => beginAtEarliest(session, queue)),
       priority: () => (topics.length === 1 ? [] : shareConfigOf(node, group)['share.topic.priority']),
       onIdle: () => void close()

@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream'
-import type { HttpError } from '@gregor/http'
+import { type HttpError, unmarkedBody } from '@gregor/http'
 import { errors } from '../errors.ts'
 import { documentsOf } from '../input/documents.ts'
 
@@ -12,10 +12,14 @@ export interface Receipt {
   /** The member key: `MEMBER_KEY_BYTES` random bytes in hex. */
   readonly member: string
   readonly lock: number
+  /** Why the worker gave the record back. It is not part of the receipt's text. */
+  readonly reason?: string | undefined
 }
 
 export const MEMBER_KEY_BYTES = 14
 const RECEIPTS_MAX = 1000
+/** Kafka's strings are limited to 32 KiB. The leader truncates a reason further. */
+const REASON_LENGTH_MAX = 8192
 
 /** Receipts have a fixed length so that they can be split even if `curl -d` strips the line breaks between them. */
 const receiptForm = /^[\w-]{32}$/
@@ -29,28 +33,46 @@ export function receiptText({ broker, member, lock }: Receipt): string {
   return bytes.toString('base64url')
 }
 
-/** Returns the distinct receipts in a body, which contains plain receipts or the JSON lines from a `take` response. */
-export async function receiptsIn(body: Buffer): Promise<Receipt[]> {
-  const texts = new Set<unknown>()
-  for await (const text of textsIn(body))
-    if (texts.add(text).size > RECEIPTS_MAX)
-      throw errors.tooLarge(`The body has more than ${RECEIPTS_MAX} receipts. Send several requests.`)
-  if (texts.size === 0) throw noReceipts()
-  return Array.from(texts, parseReceipt)
+/** The fields of a JSON line in the body of an acknowledgement. */
+interface Line {
+  readonly receipt?: unknown
+  readonly reason?: unknown
 }
 
-async function* textsIn(body: Buffer): AsyncGenerator {
+/**
+ * Returns the distinct receipts in a body, which contains plain receipts or the JSON lines from a `take` response.
+ * `defaultReason` applies to each receipt whose line has no reason.
+ */
+export async function receiptsIn(body: Buffer, defaultReason?: string): Promise<Receipt[]> {
+  const reasons = new Map<unknown, unknown>()
+  for await (const { receipt, reason } of linesIn(await unmarkedBody(body)))
+    if (reasons.set(receipt, reason ?? reasons.get(receipt) ?? defaultReason).size > RECEIPTS_MAX)
+      throw errors.tooLarge(`The body has more than ${RECEIPTS_MAX} receipts. Send several requests.`)
+  if (reasons.size === 0) throw noReceipts()
+  return Array.from(reasons, ([text, reason]) => ({ ...parseReceipt(text), reason: reasonText(reason) }))
+}
+
+/** The inverse of `receiptsIn`. */
+export const receiptLines = (receipts: readonly Receipt[]): string =>
+  receipts.map((one) => JSON.stringify({ receipt: receiptText(one), reason: one.reason })).join('\n')
+
+/** A reason that is not a string, such as an error object, is stored as JSON. */
+const reasonText = (reason: unknown): string | undefined =>
+  (typeof reason === 'string' || reason === undefined ? reason : JSON.stringify(reason))?.slice(0, REASON_LENGTH_MAX)
+
+async function* linesIn(body: Buffer): AsyncGenerator<Line> {
   if (!/^\s*\{/.test(body.toString('latin1', 0, 100))) {
     if (body.length > 64 * RECEIPTS_MAX) throw noReceipts()
-    yield* body.toString().match(/\S{1,32}/g) ?? []
+    for (const receipt of body.toString().match(/\S{1,32}/g) ?? []) yield { receipt }
     return
   }
-  for await (const documents of documentsOf(Readable.from([body]), body.length)) yield* documents.map(receiptField)
+  for await (const documents of documentsOf(Readable.from([body]), body.length)) yield* documents.map(parseLine)
 }
 
-function receiptField(document: Buffer): unknown {
+function parseLine(document: Buffer): Line {
   try {
-    return (JSON.parse(document.toString()) as { readonly receipt?: unknown }).receipt
+    const { receipt, reason } = JSON.parse(document.toString()) as Line
+    return { receipt, reason }
   } catch {
     throw noReceipts()
   }

@@ -25,10 +25,10 @@ export const queueRoutes: readonly Route[] = [
   acknowledging('accept', 'Marks records as processed. The request body lists the receipts of those records.'),
   acknowledging(
     'release',
-    'Releases records so that they are delivered again. The request body lists the receipts of those records.'
+    'Releases records so that they are delivered again. The request body lists the receipts of those records. After the last attempt, `?reason=TEXT` is stored in the dead letter.'
   ),
   acknowledging(
     'reject',
-    'Rejects records so that they are not delivered again. The request body lists the receipts of those records.'
+    'Rejects records so that they are not delivered again. The request body lists the receipts of those records. `?reason=TEXT` is stored in the dead letter.'
   )
 ]

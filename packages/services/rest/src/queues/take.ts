@@ -1,10 +1,11 @@
+import { onAbort } from '@gregor/base'
 import { type Delivery, KafkaError, unknownTopic } from '@gregor/client'
-import { type HttpResponse, content, type HttpRequest, noContent, onAbort, permissions, stops } from '@gregor/http'
+import { type HttpResponse, content, type HttpRequest, noContent, permissions, stops } from '@gregor/http'
 import { ErrorCode } from '@gregor/protocol'
 import { concurrencyLimit } from '../concurrency-limit.ts'
 import { errors, RestCode, restError } from '../errors.ts'
 import { queryOf } from '../input/fields.ts'
-import { Decoder } from '../schemas/decoder.ts'
+import { decoderFor } from '../schemas/decoder.ts'
 import { formatOf, type ReadOptions } from '../v1/read-options.ts'
 import { recordsAsJson } from '../v1/record-json.ts'
 import { RECORDS_PER_TAKE_MAX } from './queue-member.ts'
@@ -77,7 +78,7 @@ async function linesOf(
   { key }: Membership,
   { deliveries, format }: { readonly deliveries: readonly Delivery[]; readonly format: ReadOptions['format'] }
 ): Promise<string> {
-  const records = await recordsAsJson(new Decoder(request), deliveries, format)
+  const records = await recordsAsJson(decoderFor(request), deliveries, format)
   const lines = deliveries.map(({ lock, lockMs, deliveryCount, topic }, index) => {
     const receipt = receiptText({ broker: request.node.nodeId, member: key, lock })
     return `${JSON.stringify({ receipt, lockMs, deliveryCount, topic }).slice(0, -1)},${records[index]!.slice(1)}\n`

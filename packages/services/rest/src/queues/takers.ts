@@ -1,5 +1,5 @@
+import { onAbort } from '@gregor/base'
 import type { Delivery } from '@gregor/client'
-import { onAbort } from '@gregor/http'
 
 export interface TakeRequest {
   readonly recordsMax: number

@@ -1,13 +1,17 @@
 import { err, groupBy, LruMap, ok, type Result } from '@gregor/base'
 import { HttpError, type HttpRequest } from '@gregor/http'
-import { type ReadRules, readRulesOf, registryOf } from '@gregor/registry'
+import { type ReadRules, readRulesOf, registryOf, type ResolvedSchema } from '@gregor/registry'
 import {
   type DecodedPayload,
   framePayload,
+  isSameJson,
+  type Json,
   type Outcome,
+  parseJson,
   type Payload,
   readPayload,
   readSchemaTag,
+  type SchemaService,
   type SchemaSource,
   type SchemaTag
 } from '@gregor/schemas'
@@ -51,19 +55,35 @@ interface Framed {
   readonly payload: Payload
 }
 
+/** The reason for data that is not meant to be decoded. */
+export const NO_SCHEMA_ID = 'it has no schema id'
+
+/** A broker's own registry, or a registry that is reached over HTTP. Failures are reported as an HttpError. */
+export interface SchemaLookup {
+  readonly formats: SchemaService
+  schemaOf(tag: SchemaTag, subject: string): Promise<Pick<ResolvedSchema, 'id' | 'source' | 'ruleSet'> | undefined>
+}
+
+export const decoderFor = ({ caller, node }: Pick<HttpRequest, 'caller' | 'node'>): Decoder =>
+  new Decoder(() => {
+    const registry = registryOf(node)
+    return { formats: registry.formats, schemaOf: (tag, subject) => registry.schemaOf(caller, tag, subject) }
+  })
+
 /** Throws if the registry is unavailable, because falling back to raw data would change the output format. */
 export class Decoder {
-  readonly #context: Pick<HttpRequest, 'caller' | 'node'>
+  readonly #registry: () => SchemaLookup
   readonly #schemas = new LruMap<Result<KnownSchema, string>>(SCHEMAS_MAX)
 
-  constructor(context: Pick<HttpRequest, 'caller' | 'node'>) {
-    this.#context = context
+  /** `registry` is not called until a record refers to a schema. */
+  constructor(registry: () => SchemaLookup) {
+    this.#registry = registry
   }
 
   /** Decodes the records to JSON, using the standard JSON mapping of each schema type. */
   async decode(records: readonly Encoded[], field: Field, unions: 'wrapped' | 'plain'): Promise<Decoded[]> {
     const results = await this.#each(records, field, (source, payloads) =>
-      registryOf(this.#context.node).formats.decode(source, payloads, { unions })
+      this.#registry().formats.decode(source, payloads, { unions })
     )
     return results.map((result, index) => {
       if (result.ok) return ok(oneLine(result.value.decoded))
@@ -73,10 +93,32 @@ export class Decoder {
 
   /** Decodes to JSON that can be encoded back into the same bytes. An entry is undefined if no schema fits the data. */
   async decodeExactly(records: readonly Encoded[], field: Field): Promise<(NotedJson | undefined)[]> {
-    const results = await this.#each(records, field, (source, payloads) =>
-      registryOf(this.#context.node).formats.decodeAndCheck(source, payloads)
+    return (await this.decodeOrExplain(records, field)).map((result) => (result.ok ? result.value : undefined))
+  }
+
+  /** For each record, whether the stored bytes still decode to the JSON of its input line. */
+  async areUnedited(
+    lines: readonly { readonly stored: Encoded; readonly json: Json | undefined }[],
+    field: Field,
+    { id, message }: Pick<SchemaNote, 'id' | 'message'>
+  ): Promise<boolean[]> {
+    const decoded = await this.decodeExactly(
+      lines.map(({ stored }) => stored),
+      field
     )
-    return results.map((result, index) => (result.ok ? noted(records[index]!, field, result.value) : undefined))
+    return decoded.map((read, index) => {
+      if (read?.schema.id !== id || read.schema.message !== message) return false
+      const parsed = parseJson(read.text)
+      return parsed.ok && isSameJson(parsed.value, lines[index]!.json)
+    })
+  }
+
+  /** Like `decodeExactly`, but gives the reason for each failure. */
+  async decodeOrExplain(records: readonly Encoded[], field: Field): Promise<Result<NotedJson, string>[]> {
+    const results = await this.#each(records, field, (source, payloads) =>
+      this.#registry().formats.decodeAndCheck(source, payloads)
+    )
+    return results.map((result, index) => (result.ok ? ok(noted(records[index]!, field, result.value)) : result))
   }
 
   async #each<Value>(
@@ -84,7 +126,7 @@ export class Decoder {
     field: Field,
     decode: (source: SchemaSource, payloads: readonly Payload[]) => Promise<Outcome<Value>[]>
   ): Promise<Result<Framed & { readonly decoded: Value }, string>[]> {
-    const results = records.map((): Result<Framed & { decoded: Value }, string> => err('it has no schema id'))
+    const results = records.map((): Result<Framed & { decoded: Value }, string> => err(NO_SCHEMA_ID))
     const framed: Framed[] = []
     for (const [index, record] of records.entries()) {
       const [data, header] = [record[field], schemaHeaderOf(record, field)]
@@ -117,9 +159,8 @@ export class Decoder {
   }
 
   async #lookUp(tag: SchemaTag, subject: string): Promise<Result<KnownSchema, string>> {
-    const { caller, node } = this.#context
     try {
-      const schema = await registryOf(node).schemaOf(caller, tag, subject)
+      const schema = await this.#registry().schemaOf(tag, subject)
       if (schema === undefined) return err(`schema ${nameOf(tag)} is not in the registry`)
       const rules = readRulesOf(schema)
       if (rules.transformPayload) return err(`it was encrypted or transformed by a rule of schema ${schema.id}`)

@@ -1,6 +1,13 @@
-import { HttpError, type HttpNode, type HttpRequest } from '@gregor/http'
+import { HttpError, type HttpRequest } from '@gregor/http'
 import { registryOf, type ResolvedSchema } from '@gregor/registry'
-import { type EncodeOptions, framePayload, type Payload, readPayload, readSchemaTag } from '@gregor/schemas'
+import {
+  type EncodeOptions,
+  framePayload,
+  type Payload,
+  readPayload,
+  readSchemaTag,
+  type SchemaService
+} from '@gregor/schemas'
 import { faultCodes, restError, RestCode } from '../errors.ts'
 import { findSchema, type SchemaChoice } from './find-schema.ts'
 
@@ -13,11 +20,11 @@ interface Unencoded {
 }
 
 /** Encodes JSON as keys or values, in the wire format that Kafka serializers use. Null stays null. */
-export class Encoder {
-  readonly schema: ResolvedSchema
+export class Encoder<Schema extends Pick<ResolvedSchema, 'id' | 'guid' | 'source'> = ResolvedSchema> {
+  readonly schema: Schema
   /** Set if the schema cannot be used for encoding because it has write rules. */
   readonly ruleProblem: string | undefined
-  readonly #node: HttpNode
+  readonly #formats: SchemaService
 
   static async find(request: HttpRequest, choice: SchemaChoice): Promise<Encoder> {
     const subjects = [`${request.param('topic')}-${choice.field}`, ...(choice.subject ? [choice.subject] : [])]
@@ -25,11 +32,12 @@ export class Encoder {
     // Schema text does not include rules, so the text may match a version that was registered before the rules were
     // added. Check the latest version too.
     const withLatest = choice.id === undefined && choice.text !== undefined
-    return new Encoder(request.node, schema, registryOf(request.node).whyNotWritable(schema, subjects, { withLatest }))
+    const registry = registryOf(request.node)
+    return new Encoder(registry.formats, schema, registry.whyNotWritable(schema, subjects, { withLatest }))
   }
 
-  private constructor(node: HttpNode, schema: ResolvedSchema, ruleProblem: string | undefined) {
-    this.#node = node
+  constructor(formats: SchemaService, schema: Schema, ruleProblem: string | undefined) {
+    this.#formats = formats
     this.schema = schema
     this.ruleProblem = ruleProblem
   }
@@ -47,7 +55,7 @@ export class Encoder {
         text === null ? null : rejected(RestCode.invalidSchema, index, ruleProblem)
       )
     const texts = items.flatMap(({ text }) => text ?? [])
-    const outcomes = await registryOf(this.#node).formats.encode(schema.source, texts, options)
+    const outcomes = await this.#formats.encode(schema.source, texts, options)
     let next = 0
     return items.map(({ text, header }, index) => {
       if (text === null) return null

@@ -1,6 +1,6 @@
 import type { Session } from '@gregor/admin'
 import { checked, type FetchPosition, isTransient, KafkaError, retry } from '@gregor/client'
-import { type HttpResponse, type HttpRequest, json, permissions } from '@gregor/http'
+import { type HttpResponse, type HttpRequest, json, permissions, unmarkedBody } from '@gregor/http'
 import { ErrorCode } from '@gregor/protocol'
 import {
   ConsumerGroupDescribeApi,
@@ -42,7 +42,7 @@ const isRetriable = (error: unknown): boolean =>
   isTransient(error) || (error instanceof KafkaError && error.code === ErrorCode.STALE_MEMBER_EPOCH)
 
 async function eventIdIn(request: HttpRequest): Promise<EventId> {
-  const text = (await request.body()).toString().trim()
+  const text = (await unmarkedBody(await request.body())).toString().trim()
   if (!text.startsWith('{')) return parseEventId(text, 'The body')
   return parseEventId((await bodyOf(request)).text('id') ?? '', '"id"')
 }

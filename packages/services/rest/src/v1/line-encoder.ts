@@ -1,8 +1,8 @@
 import { groupBy, LruMap } from '@gregor/base'
 import type { HttpRequest } from '@gregor/http'
-import { isSameJson, type Json, parseJson, printJson } from '@gregor/schemas'
+import { type Json, printJson } from '@gregor/schemas'
 import type { Fields } from '../input/fields.ts'
-import { Decoder } from '../schemas/decoder.ts'
+import { type Decoder, decoderFor } from '../schemas/decoder.ts'
 import { Encoder } from '../schemas/encoder.ts'
 import { type Field, schemaHeaderOf } from '../schemas/schema-header.ts'
 import type { OutgoingRecord } from '../writing/topic-writer.ts'
@@ -34,7 +34,7 @@ export class LineEncoder {
   constructor(request: HttpRequest, ofQuery: Encoder | undefined) {
     this.#request = request
     this.#ofQuery = ofQuery
-    this.#decoder = new Decoder(request)
+    this.#decoder = decoderFor(request)
   }
 
   get encodesAllValues(): boolean {
@@ -84,17 +84,13 @@ export class LineEncoder {
     if (encoder.ruleProblem !== undefined) return []
     const topic = this.#request.param('topic')
     const candidates = records.filter(({ pending }) => pending[field]!.original !== undefined)
-    const decoded = await this.#decoder.decodeExactly(
-      candidates.map((record) => ({ ...record, topic, [field]: record.pending[field]!.original })),
-      field
-    )
-    return candidates.filter(({ pending }, index) => {
-      const { json, message } = pending[field]!
-      const read = decoded[index]
-      if (read?.schema.id !== encoder.schema.id || read.schema.message !== message) return false
-      const parsed = parseJson(read.text)
-      return parsed.ok && isSameJson(parsed.value, json)
+    const lines = candidates.map((record) => {
+      const { original, json } = record.pending[field]!
+      return { stored: { ...record, topic, [field]: original }, json }
     })
+    const { message } = records[0]!.pending[field]!
+    const unedited = await this.#decoder.areUnedited(lines, field, { id: encoder.schema.id, message })
+    return candidates.filter((_, index) => unedited[index])
   }
 
   async #encoderOf(id: number, field: Field): Promise<Encoder> {

@@ -10,7 +10,7 @@ import { type HttpRequest, type OpenSession, permissions, type SendEvents, type 
 import { errors } from '../errors.ts'
 import { positionsAt } from '../reading/offsets.ts'
 import { HttpConsumer } from '../reading/http-consumer.ts'
-import { Decoder } from '../schemas/decoder.ts'
+import { type Decoder, decoderFor } from '../schemas/decoder.ts'
 import { findTopic, partitionOf, placesOf, type Topic, topicInPath } from '../topics.ts'
 import { eventIdText, type Offsets } from './event-id.ts'
 import type { ReadOptions } from './read-options.ts'
@@ -71,7 +71,7 @@ export class TopicStream {
     const { readCommitted } = plan
     this.#request = request
     this.#plan = plan
-    this.#decoder = new Decoder(request)
+    this.#decoder = decoderFor(request)
     this.#recordsLeft = plan.limit
     this.#topicAtMs = node.clock.monotonicMs()
     this.#session = caller.openSession()

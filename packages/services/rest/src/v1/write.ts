@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import { type HttpResponse, type HttpRequest, json } from '@gregor/http'
+import { type HttpResponse, type HttpRequest, json, unmarkedBody } from '@gregor/http'
 import { errors } from '../errors.ts'
 import { type Fields, parsed, queryOf } from '../input/fields.ts'
 import { Encoder } from '../schemas/encoder.ts'
@@ -39,10 +39,14 @@ export async function writeTopic(request: HttpRequest): Promise<HttpResponse> {
 
 async function valueOf(
   { contentType }: HttpRequest,
-  body: Buffer,
+  sent: Buffer,
   { encoder, header }: { readonly encoder: Encoder | undefined; readonly header: Uint8Array | undefined }
 ): Promise<Buffer | null> {
-  if (contentType === 'application/json') parsed(body)
+  const isJson = contentType === 'application/json'
+  if (!isJson && encoder === undefined) return sent
+  // The mark is not stored, because many JSON parsers reject it.
+  const body = await unmarkedBody(sent)
+  if (isJson) parsed(body)
   if (encoder === undefined) return body
   if (!isUtf8(body)) throw errors.malformed('The body is not valid UTF-8, so it is not JSON.')
   const [value = null] = await encoder.encodeOrFail([{ text: body.toString(), header }], () => 'The body')

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { Semaphore } from '@gregor/base'
+import { onAbort, Semaphore } from '@gregor/base'
 import {
   type CommittedOffset,
   type FetchPosition,
@@ -11,7 +11,7 @@ import {
   type TopicPartition,
   without
 } from '@gregor/client'
-import { type HttpRequest, onAbort, type OpenSession, permissions } from '@gregor/http'
+import { type HttpRequest, type OpenSession, permissions } from '@gregor/http'
 import { errors } from '../errors.ts'
 import { GroupOffsets, notMember, positionsAt } from '../reading/offsets.ts'
 import { HttpConsumer } from '../reading/http-consumer.ts'

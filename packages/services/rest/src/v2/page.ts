@@ -4,7 +4,7 @@ import type { HttpRequest } from '@gregor/http'
 import { errors } from '../errors.ts'
 import { asBase64, asJsonLine, TEXT_BYTES_MAX } from '../reading/json-text.ts'
 import type { HttpConsumer } from '../reading/http-consumer.ts'
-import { type Decoded, Decoder } from '../schemas/decoder.ts'
+import { type Decoded, type Decoder, decoderFor } from '../schemas/decoder.ts'
 import type { Format } from './media-types.ts'
 
 /** No more records are added once a response has reached this size. */
@@ -22,7 +22,7 @@ export class Page {
   #textBytes = 0
 
   constructor(request: HttpRequest, format: Format, bytesMax: number) {
-    this.#decoder = new Decoder(request)
+    this.#decoder = decoderFor(request)
     this.#format = format
     this.#bytesMax = bytesMax
   }

@@ -1,7 +1,7 @@
 import type { HttpRequest } from '@gregor/http'
 import { printJson } from '@gregor/schemas'
 import { errors, RestCode, restError } from '../errors.ts'
-import { Fields, parsed } from '../input/fields.ts'
+import { Fields, parsedBody } from '../input/fields.ts'
 import { Encoder } from '../schemas/encoder.ts'
 import type { Field } from '../schemas/schema-header.ts'
 import { partitionOf } from '../topics.ts'
@@ -23,7 +23,7 @@ interface Body {
 export async function produce(request: HttpRequest, fixedPartition?: number): Promise<object> {
   const format = formatOf(request.contentType)
   const writer = await TopicWriter.open(request, request.param('topic'))
-  const fields = new Fields(parsed(await request.body(writer.recordBytesMax)), RestCode.malformed)
+  const fields = new Fields(await parsedBody(request, writer.recordBytesMax), RestCode.malformed)
   const body = { format, fields, records: recordsIn(fields) }
   const partitions = body.records.map((record) => fixedPartition ?? record.integer('partition'))
   for (const partition of partitions) if (partition !== undefined) partitionOf(writer.topic, partition)

@@ -1,6 +1,7 @@
-import { committedOffsets, partitionLags, totalLag } from '@gregor/admin/groups'
-import { partitionText, retry } from '@gregor/client'
+import { lagsOfGroup, subscribed, totalLag } from '@gregor/admin/groups'
+import { checked, partitionText, retry } from '@gregor/client'
 import type { HttpRequest, Route } from '@gregor/http'
+import { ErrorCode } from '@gregor/protocol'
 import { errors } from '../errors.ts'
 import { assignedTo, groupInPath, groupPath, partitionItem } from './groups.ts'
 import { collectionRoutes, getRoute, type ResourcePath } from './resources.ts'
@@ -22,18 +23,25 @@ export const v3LagRoutes: readonly Route[] = [
   )
 ]
 
-/** Sorts by lag, largest first. Fails if a partition has no leader, because a partial total could look healthy. */
+/**
+ * Sorts by lag, largest first. Fails if a partition has no leader, because a partial total could look healthy. Omits
+ * the partitions in which the group's position is unknown, because the format cannot mark a lag as an upper bound.
+ */
 async function lags(request: HttpRequest, cluster: ResourcePath) {
   const { session } = request
-  const { id, members } = await groupInPath(request)
-  const committed = await retry(session, async () =>
-    committedOffsets(await session.cluster.coordinator(id, session.pause), id)
-  )
-  const partitions = await retry(session, () => partitionLags(session.cluster, committed, { requireAll: true }))
+  const group = await groupInPath(request)
+  const { id, members } = group
+  const partitions = await retry(session, async () => {
+    const found = await lagsOfGroup(session, await session.cluster.coordinator(id, session.pause), group)
+    const counted = subscribed(found.lags)
+    for (const name of counted.filter(({ lag }) => lag === null).map(partitionText))
+      checked(found.ends.get(name)?.errorCode || ErrorCode.LEADER_NOT_AVAILABLE, `the end offset of ${name}`)
+    return counted.filter(({ isUpperBound }) => !isUpperBound)
+  })
   const owners = new Map(
     members.flatMap((member) => assignedTo(member).map((place) => [partitionText(place), member] as const))
   )
-  const all = partitions.map(({ topic, partition, committedOffset, stableOffset, lag }) => {
+  const all = partitions.map(({ topic, partition, committedOffset, countedFrom, stableOffset, lag }) => {
     const owner = owners.get(partitionText({ topic, partition }))
     return cluster
       .at('consumer-group', id)
@@ -46,7 +54,7 @@ async function lags(request: HttpRequest, cluster: ResourcePath) {
         consumer_id: owner?.id ?? '',
         instance_id: owner?.instanceId ?? null,
         client_id: owner?.clientId ?? '',
-        current_offset: committedOffset,
+        current_offset: countedFrom ?? committedOffset!,
         log_end_offset: stableOffset!,
         lag: lag!
       })
@@ -58,7 +66,8 @@ async function summary(request: HttpRequest, cluster: ResourcePath): Promise<obj
   const id = request.param('group')
   const all = await lags(request, cluster)
   const [worst] = all
-  if (worst === undefined) throw errors.notFound(`Group ${id} has no lag yet, because it has committed no offsets.`)
+  if (worst === undefined)
+    throw errors.notFound(`Group ${id} has no lag yet, because it has committed no valid offsets.`)
   const group = cluster.at('consumer-group', id)
   return group.at('lag-summary').resource('KafkaConsumerGroupLagSummary', {
     consumer_group_id: id,

@@ -1,7 +1,16 @@
 import { yieldToEventLoop } from '@gregor/base'
-import { type HttpResponse, content, errorBody, HttpError, type HttpRequest, json, type Route } from '@gregor/http'
+import {
+  type HttpResponse,
+  content,
+  errorBody,
+  HttpError,
+  type HttpRequest,
+  json,
+  type Route,
+  unmarkedChunks
+} from '@gregor/http'
 import { errors, RestCode, restErrorOf } from '../errors.ts'
-import { Fields, parsed } from '../input/fields.ts'
+import { Fields, parsed, parsedBody } from '../input/fields.ts'
 import { TopicWriter } from '../writing/topic-writer.ts'
 import { documentsOf } from '../input/documents.ts'
 import { produceEach } from './produce-each.ts'
@@ -38,7 +47,7 @@ async function produceStream(request: HttpRequest): Promise<HttpResponse> {
 
 async function* responseLines(request: HttpRequest, writer: TopicWriter): AsyncGenerator<string> {
   try {
-    for await (const documents of documentsOf(request.chunks(), writer.recordBytesMax)) {
+    for await (const documents of documentsOf(unmarkedChunks(request.chunks()), writer.recordBytesMax)) {
       if (request.signal.aborted)
         throw errors.unavailable('The broker is shutting down. Resend unacknowledged records to another broker.')
       const parsers = documents.map((bytes) => () => streamedRecord(parsed(bytes, 'The record'), writer.topic.name))
@@ -55,7 +64,7 @@ const lineOf = (outcome: object): string =>
 
 async function produceBatch(request: HttpRequest): Promise<HttpResponse> {
   const writer = await TopicWriter.open(request, request.param('topic'))
-  const body = new Fields(parsed(await request.body(writer.recordBytesMax)), RestCode.malformed)
+  const body = new Fields(await parsedBody(request, writer.recordBytesMax), RestCode.malformed)
   const entries = body.objects('entries') ?? []
   if (entries.length === 0 || entries.length > ENTRIES_MAX)
     throw body.wrong(

@@ -7,6 +7,7 @@ import { type Consumer, QueueMember } from '../../src/queues/queue-member.ts'
 /** A consumer that lets the test complete each fetch round. */
 class ScriptedConsumer implements Consumer {
   obstacle: string | undefined
+  holdUp: string | undefined
   locksHeld = 0
   asked: TakeOptions | undefined
   readonly told: string[] = []
@@ -14,6 +15,10 @@ class ScriptedConsumer implements Consumer {
 
   async join(): Promise<void> {}
   async close(): Promise<void> {}
+
+  async maintainLocks(): Promise<void> {
+    this.told.push('maintain')
+  }
 
   subscribe(topics: readonly string[]): void {
     this.told.push(`subscribe ${topics.join() || 'nothing'}`)
@@ -30,7 +35,7 @@ class ScriptedConsumer implements Consumer {
   }
 }
 
-function story({ topics = ['jobs'], priority = [] as string[] } = {}) {
+function story({ topics = ['jobs'], priority = [] as string[], keepsEveryLock = false } = {}) {
   const time = new ManualTime()
   const consumer = new ScriptedConsumer()
   const member = new QueueMember({
@@ -39,6 +44,7 @@ function story({ topics = ['jobs'], priority = [] as string[] } = {}) {
     consumer,
     prepare: async () => {},
     priority: () => priority,
+    keepsEveryLock: () => keepsEveryLock,
     onIdle: () => consumer.told.push('idle')
   })
   return {
@@ -107,6 +113,30 @@ test('returns an error instead of an empty response while a partition is unavail
   time.advance(1000)
   await deliver()
   expect(waiting.got).toMatchObject({ status: 503, message: expect.stringContaining('jobs-1: no state') })
+})
+
+test('returns the reason instead of an empty response while a leader withholds records, and does not subscribe again', async () => {
+  const { time, consumer, worker, deliver } = story()
+  const waiting = await worker(1, 2000)
+  time.advance(1000)
+  consumer.holdUp = 'jobs-0: too many locks'
+  await deliver()
+  time.advance(5000)
+  await deliver()
+  expect(waiting.got).toMatchObject({ status: 503, message: expect.stringContaining('jobs-0: too many locks') })
+  expect(consumer.told).toEqual(['subscribe nothing'])
+})
+
+test('maintains the locks every 3 s if they survive a leader change', async () => {
+  const { time, consumer, worker, deliver } = story({ keepsEveryLock: true })
+  await worker(1)
+  consumer.locksHeld = 1
+  await deliver(1)
+  for (let second = 0; second < 7; second++) {
+    time.advance(1000)
+    await turn()
+  }
+  expect(consumer.told).toEqual(['subscribe nothing', 'maintain', 'maintain', 'maintain'])
 })
 
 test('stays in the group for 5 s once no worker is waiting for a record or holding one', async () => {

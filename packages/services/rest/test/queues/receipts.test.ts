@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { receiptsIn, receiptText } from '../../src/queues/receipts.ts'
+import { receiptLines, receiptsIn, receiptText } from '../../src/queues/receipts.ts'
 
 const receipts = [
   { broker: 1, member: 'ab'.repeat(14), lock: 12 },
@@ -28,4 +28,16 @@ test.each(['', first.slice(0, -1), `${first}A`, `"${first}"`, '{"id":"0:1"}', '{
 test('limits the number of receipts', async () => {
   const many = Array.from({ length: 1001 }, (_, lock) => receiptText({ ...receipts[0]!, lock }))
   await expect(receiptsIn(Buffer.from(many.join('\n')))).rejects.toMatchObject({ status: 413 })
+})
+
+test.each([
+  ['disk "full"\nü', 'disk "full"\nü'],
+  [{ code: 7 }, '{"code":7}'],
+  [null, 'from the URL'],
+  ['x'.repeat(50_000), 'x'.repeat(8192)]
+])('reads the reason in a line and forwards it to another broker (%#)', async (reason, expected) => {
+  const body = JSON.stringify({ receipt: first, reason }) + line(second)
+  const read = await receiptsIn(Buffer.from(body), 'from the URL')
+  expect(read.map((receipt) => receipt.reason)).toEqual([expected, 'from the URL'])
+  expect(await receiptsIn(Buffer.from(receiptLines(read)))).toEqual(read)
 })

@@ -1,5 +1,6 @@
+import { pause } from '@gregor/base'
 import { Cluster, type Connection } from '@gregor/client'
-import { type HttpNode, type HttpRequest, type Part, pause, RETRY_TIMEOUT_MS } from '@gregor/http'
+import { type HttpNode, type HttpRequest, type Part, RETRY_TIMEOUT_MS } from '@gregor/http'
 import { ApiKey, ErrorCode } from '@gregor/protocol'
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
 

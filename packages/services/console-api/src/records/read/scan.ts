@@ -1,6 +1,7 @@
 import { KafkaError } from '@gregor/client'
 import { httpErrorOf } from '@gregor/http'
-import type { RecordRow, ScanOrder, ScanProgress, ScanStop } from '../responses.ts'
+import type { Coverage, RecordRow, ScanOrder, ScanProgress, ScanStop } from '../responses.ts'
+import { addCoverage, noCoverage } from './coverage.ts'
 import { type Finding, Merge, type Wanted } from './merge.ts'
 import { offsetsIn, rangeText, type Span } from './range.ts'
 
@@ -13,7 +14,9 @@ export interface ScanPlan {
   readonly bytesMax: number
 }
 
-export interface Sifted extends Finding {
+export interface Sifted<Row = RecordRow> extends Omit<Finding, 'rows'> {
+  readonly rows: readonly Row[]
+  readonly coverage: Coverage
   /** The uncompressed size of the scanned records. */
   readonly bytes: number
   readonly notes: readonly string[]
@@ -33,6 +36,8 @@ export class Scan {
   #rows: RecordRow[] = []
   #notes: string[] = []
   #bytes = 0
+  #coverage = noCoverage()
+  #hasMatch = false
 
   constructor(plan: ScanPlan, sift: Sift) {
     this.#plan = plan
@@ -42,6 +47,10 @@ export class Scan {
 
   get bytes(): number {
     return this.#bytes
+  }
+
+  get hasMatch(): boolean {
+    return this.#hasMatch
   }
 
   /** Reads one slice, or returns the reason why the scan has stopped. */
@@ -54,6 +63,8 @@ export class Scan {
       this.#bytes += Math.max(SLICE_COST_MIN, sifted.bytes)
       this.#rows.push(...this.#merge.add(wanted.span.partition, sifted))
       this.#notes.push(...sifted.notes)
+      this.#coverage = addCoverage(this.#coverage, sifted.coverage)
+      this.#hasMatch ||= sifted.rows.length > 0
     } catch (error) {
       if (!(error instanceof KafkaError) || httpErrorOf(error).status === 403) throw error
       this.#rows.push(...this.#merge.setAside(wanted.span.partition))
@@ -70,6 +81,7 @@ export class Scan {
     return {
       rows: this.#rows.splice(0),
       notes: this.#notes.splice(0).slice(0, NOTES_MAX),
+      coverage: this.#coverage,
       rest: rangeText(rest),
       passed: String(offsetsIn(this.#plan.range) - left),
       left: String(left),

@@ -3,8 +3,8 @@ import { HttpError, type HttpRequest } from '@gregor/http'
 import type { TopicImage } from '@gregor/metadata'
 import { readRulesOf, registryOf } from '@gregor/registry'
 import type { SchemaTag } from '@gregor/schemas'
-import type { OpenedRecord, ScanOrder } from '../responses.ts'
-import type { Filter } from '../work/filter.ts'
+import type { Filter } from '../filter/condition.ts'
+import type { OpenedRecord, SaveFormat, ScanOrder } from '../responses.ts'
 import { type KnownSchema, tagText } from '../work/schema-decoder.ts'
 import type { Job, JobResults, RawRecord, Task } from '../work/tasks.ts'
 import { createFetcher } from './fetcher.ts'
@@ -47,6 +47,11 @@ export class TopicReader {
     return ({ span, rowsMax }, order) => this.#read({ kind: 'sift', filter, order, rowsMax }, span, order)
   }
 
+  /** Returns the matching records at the start of the span as lines of a file. */
+  save(span: Span, filter: Filter, format: SaveFormat): Promise<JobResults['save']> {
+    return this.#read({ kind: 'save', filter, format, topic: this.#topic }, span)
+  }
+
   async open(partition: number, offset: number): Promise<OpenedRecord> {
     return (await this.#read({ kind: 'open' }, { partition, from: offset, to: offset + 1 })) ?? gone(partition, offset)
   }
@@ -80,7 +85,8 @@ export class TopicReader {
       startMs,
       endMs: node.clock.monotonicMs(),
       recordsIn: node.recordsIn(),
-      isSearch: job.kind === 'sift' && (job.filter.search !== '' || job.filter.key !== undefined)
+      isSearch:
+        job.kind === 'save' || (job.kind === 'sift' && (job.filter.search !== '' || job.filter.key !== undefined))
     })
   }
 

@@ -2,13 +2,16 @@ import { isUtf8 } from 'node:buffer'
 import type { Result } from '@gregor/base'
 import type { KafkaRecord } from '@gregor/protocol'
 import { schemaHeaders } from '@gregor/schemas'
-import type { Datum, DatumFormat, ReadAs } from '../responses.ts'
+import { guessBinary, readBinary } from '../formats/binary.ts'
+import { isJavaFormat } from '../formats/java.ts'
+import { hasControls } from '../formats/json-text.ts'
+import type { Datum, DatumDraft, DatumFormat, ReadAs } from '../responses.ts'
 import { indentJson } from './indent-json.ts'
 
 export type Side = 'key' | 'value'
 
 /** Bytes and their decoded text. JSON is treated as plain text until the data is displayed. */
-export interface Decoded extends Pick<Datum, 'schemaId' | 'note'> {
+export interface Decoded extends Pick<Datum, 'schemaId' | 'note' | 'isGuess'> {
   readonly format: Exclude<DatumFormat, 'JSON'>
   readonly data: Buffer
   /** Empty for the hex format. Hex text is generated on demand, and only for the part that is needed. */
@@ -16,6 +19,7 @@ export interface Decoded extends Pick<Datum, 'schemaId' | 'note'> {
   readonly message?: string | undefined
   /** The payload in base64. Set only if encoding `text` would not reproduce the original bytes. */
   readonly original?: string | undefined
+  readonly prefix?: DatumDraft['prefix']
 }
 
 /** Returns undefined if the data has no schema id. Returns an error if the data does not match the schema. */
@@ -23,20 +27,37 @@ export type DecodeBySchema = (data: Buffer, header: Buffer | null | undefined) =
 
 export type Decode = (record: KafkaRecord, side: Side) => Decoded
 
-/** Detects the format in this order: null, schema, UTF-8, hex. */
+/** Detects the format in this order: null, schema, UTF-8, a guessed binary format, hex. */
 export function createDecoder(readAs: Readonly<Record<Side, ReadAs>>, bySchema: DecodeBySchema): Decode {
   return (record, side) => {
     const data = record[side]
-    if (data === null || readAs[side] !== 'auto') return decodePlain(data, readAs[side])
+    if (data === null || readAs[side] !== 'auto') return decodeAs(data, readAs[side])
     const decoded = bySchema(data, record.headers.findLast(({ key }) => key === schemaHeaders[side])?.value)
-    if (decoded === undefined) return decodePlain(data)
-    return decoded.ok ? decoded.value : { ...decodePlain(data), note: decoded.error }
+    if (decoded === undefined) return decodeAs(data)
+    return decoded.ok ? decoded.value : { ...decodeAs(data), note: decoded.error }
   }
 }
 
 const nothing: Decoded = { format: 'null', data: Buffer.alloc(0), text: '' }
 
-export function decodePlain(data: Buffer | null, readAs: ReadAs = 'auto'): Decoded {
+/** Decodes data that has no schema. */
+export function decodeAs(data: Buffer | null, readAs: ReadAs = 'auto'): Decoded {
+  if (data === null) return nothing
+  if (readAs === 'text' || readAs === 'hex') return decodePlain(data, readAs)
+  if (readAs !== 'auto') {
+    const text = readBinary(readAs, data)
+    return text.ok
+      ? { format: readAs, data, text: text.value }
+      : { ...decodePlain(data), note: `not ${readAs}: ${text.error}` }
+  }
+  const plain = decodePlain(data)
+  // The bytes of a number can be valid UTF-8, but they then usually include control characters.
+  const guess = plain.format === 'hex' || (data.length <= 8 && hasControls(plain.text)) ? guessBinary(data) : undefined
+  return guess === undefined ? plain : { ...guess, data, isGuess: true }
+}
+
+/** Decodes data as text or hex. */
+export function decodePlain(data: Buffer | null, readAs: 'auto' | 'text' | 'hex' = 'auto'): Decoded {
   if (data === null) return nothing
   if (readAs === 'hex') return { format: 'hex', data, text: '' }
   const note = whyNotText(data)
@@ -55,14 +76,18 @@ export const hexText = (data: Buffer): string => data.toString('hex').replaceAll
 
 /** Renders the decoded data, truncated to `lengthMax` characters. */
 export function datumOf(decoded: Decoded, lengthMax: number, { indent = false } = {}): Datum {
-  const { data, schemaId, note } = decoded
+  const { data, schemaId, note, isGuess } = decoded
   const format = decoded.format === 'text' && isJson(decoded.text) ? 'JSON' : decoded.format
   const start =
     format === 'hex' ? hexText(data.subarray(0, Math.ceil(lengthMax / 3) + 1)) : decoded.text.slice(0, lengthMax + 1)
-  const text = indent && (format === 'JSON' || schemaId !== undefined) ? indentJson(start, lengthMax) : start
+  const text = indent && (format === 'JSON' || isDocument(decoded)) ? indentJson(start, lengthMax) : start
   const isCut = Math.max(start.length, text.length) > lengthMax
-  return { format, text: cut(text, lengthMax), isCut, bytes: data.length, schemaId, note }
+  return { format, isGuess, text: cut(text, lengthMax), isCut, bytes: data.length, schemaId, note }
 }
+
+/** Whether the text is JSON that a decoder produced. */
+export const isDocument = ({ format }: Decoded): boolean =>
+  format !== 'null' && format !== 'text' && format !== 'hex' && !isJavaFormat(format)
 
 /** Truncates without splitting a surrogate pair. */
 export const cut = (text: string, lengthMax: number): string => text.slice(0, lengthMax).replace(/[\ud800-\udbff]$/, '')

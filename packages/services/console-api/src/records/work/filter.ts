@@ -1,101 +1,161 @@
 import { compilePattern, err, ok, type Result } from '@gregor/base'
 import type { KafkaRecord } from '@gregor/protocol'
-import { isJsonArray, isJsonObject, type Json, parseJson, printJson } from '@gregor/schemas'
-import { type Decode, type Decoded, decodePlain } from './decode.ts'
+import { type Json, parseDecimal } from '@gregor/schemas'
+import { valueTest } from '../filter/compare.ts'
+import {
+  type Comparison,
+  comparisonsIn,
+  type Condition,
+  type FieldPath,
+  type Filter,
+  type Operand
+} from '../filter/condition.ts'
+import { hasString } from '../filter/fields.ts'
+import { parseFilter } from '../filter/parse.ts'
+import { containsText, fitsUnescaped, fold } from '../filter/text.ts'
+import { timeOf } from '../filter/times.ts'
+import { isJavaFormat } from '../formats/java.ts'
+import { keyBytes } from '../formats/key-bytes.ts'
+import type { Coverage, ReadAs } from '../responses.ts'
+import type { Decode } from './decode.ts'
+import { type SearchedDatum, SearchedRecord } from './searched-record.ts'
 
-export const filterScopes = ['all', 'key', 'value', 'headers'] as const
+/** For a rejected record, notes in `coverage` which of the fields the record has, and whether it was decoded. */
+export type Matches = (record: KafkaRecord, partition: number, coverage: Coverage) => boolean
 
-export interface Filter {
-  /** Case-insensitive text, `"text"`, `field.path = value` or `/pattern/`. An empty string matches everything. */
-  readonly search: string
-  readonly scope: (typeof filterScopes)[number]
-  readonly key?: string | undefined
-}
-
-export type Matches = (record: KafkaRecord) => boolean
-
-interface Test {
-  readonly datum: (datum: Decoded) => boolean
-  readonly header: (key: string, value: Decoded) => boolean
-}
+type Test = (record: SearchedRecord) => boolean
 
 /** Filters never execute code, and patterns run in linear time. */
-export function compileFilter({ search, scope, key }: Filter, decode: Decode): Result<Matches, string> {
-  const hasKey: Matches = (record) => key === undefined || isText(decode(record, 'key'), key)
-  if (search.trim() === '') return ok(hasKey)
-  const test = testOf(search.trim())
-  if (typeof test === 'string')
-    return err(`The pattern is invalid: ${test}. Put it in quotes to search for the literal text.`)
-  const places: Record<Exclude<Filter['scope'], 'all'>, Matches> = {
-    key: (record) => test.datum(decode(record, 'key')),
-    value: (record) => test.datum(decode(record, 'value')),
-    headers: ({ headers }) => headers.some((header) => test.header(header.key, decodePlain(header.value)))
+export function compileFilter(filter: Filter, decode: Decode, keyAs: ReadAs = 'auto'): Result<Matches, string> {
+  const { search, scope, key } = filter
+  const tests = key === undefined ? [] : [keyTest(key, keyAs)]
+  const { condition } = parseFilter(search)
+  const fields = comparisonsIn(condition).map(({ path }) => ({ name: path.text, isIn: presenceTest(path) }))
+  if (search.trim() !== '') {
+    const test = condition.kind === 'pattern' ? patternTest(condition.source, condition.flags) : testOf(condition)
+    if (typeof test === 'string')
+      return err(`The pattern is invalid: ${test}. Put it in quotes to search for the literal text.`)
+    tests.push(test)
   }
-  const searched = scope === 'all' ? Object.values(places) : [places[scope]]
-  return ok((record) => hasKey(record) && searched.some((matches) => matches(record)))
+  return ok((record, partition, coverage) => {
+    const searched = new SearchedRecord(record, partition, { scope, decode })
+    if (tests.every((test) => test(searched))) return true
+    for (const { name, isIn } of fields)
+      if (!coverage.fields.includes(name) && isIn(searched)) coverage.fields.push(name)
+    searched.addDoubtsTo(coverage)
+    return false
+  })
 }
-
-function testOf(search: string): Test | string {
-  const [, path, value] = /^([^\s"=/]+) += +(.+)$/.exec(search) ?? []
-  if (path !== undefined && value !== undefined) return fieldTest(path, value)
-  const [, source, flags] = /^\/(.+)\/(i?)$/.exec(search) ?? []
-  if (source === undefined) return textTest(unquoted(search))
-  // Compile the pattern on its own first, so that an error quotes only what the user typed.
-  const alone = compilePattern(source)
-  const pattern = typeof alone === 'string' ? alone : compilePattern(`(?s${flags}).*(?:${source}).*`)
-  return typeof pattern === 'string' ? pattern : testBy(pattern)
-}
-
-const unquoted = (text: string): string => /^"(.*)"$/.exec(text)?.[1] ?? text
-
-/** Binary data is searched as UTF-8, to find any text that it contains. */
-const textOf = ({ format, data, text }: Decoded): string => (format === 'hex' ? data.toString() : text)
 
 /** A string that was decoded with a schema is represented as JSON, so its text includes the surrounding quotes. */
-function isText(datum: Decoded, text: string): boolean {
-  if (datum.format === 'null') return false
-  return textOf(datum) === text || (datum.schemaId !== undefined && datum.text === JSON.stringify(text))
+function keyTest(key: string, readAs: ReadAs): Test {
+  const encodings = keyBytes(key, readAs) ?? []
+  const quoted = JSON.stringify(key)
+  return ({ key: { decoded, text } }) => {
+    if (decoded.format === 'null') return false
+    if (text === key || (decoded.format !== 'text' && text === quoted)) return true
+    return decoded.format !== 'text' && encodings.some((bytes) => bytes.equals(decoded.data))
+  }
 }
 
-function testBy(fits: (text: string) => boolean, bytes?: Buffer): Test {
-  const hasBytes = ({ format, data }: Decoded): boolean =>
-    format === 'hex' && bytes !== undefined && data.includes(bytes)
-  const datum = (decoded: Decoded): boolean => decoded.format !== 'null' && (hasBytes(decoded) || fits(textOf(decoded)))
-  return { datum, header: (key, value) => fits(key) || datum(value) }
+function patternTest(source: string, flags: string): Test | string {
+  // Compile the pattern on its own first, so that an error quotes only what the user typed.
+  const alone = compilePattern(source)
+  const pattern = typeof alone === 'string' ? alone : compilePattern(`(?s${flags}).*(?:${source.normalize()}).*`)
+  if (typeof pattern === 'string') return pattern
+  // A path such as `/c++/` also has the form of a pattern.
+  const literal = `/${source}/${flags}`
+  const fits = (text: string): boolean =>
+    fitsUnescaped(text, (form) => form.includes(literal) || pattern(form.normalize()))
+  return (record) => record.some(({ text }) => fits(text), fits)
 }
 
-function textTest(search: string): Test {
-  const wanted = search.toLowerCase()
-  const bytes = /^(?:[\da-f]{2} ?)+$/.test(wanted) ? Buffer.from(wanted.replaceAll(' ', ''), 'hex') : undefined
-  return testBy((text) => text.toLowerCase().includes(wanted), bytes)
-}
-
-/** Numbers are compared by their digits. An unquoted value in the filter also matches a JSON string. */
-function fieldTest(path: string, value: string): Test {
-  const names = path.replaceAll(/\[(\d+)\]/g, '.$1').replace(/^\$?\./, '')
-  const wanted = unquoted(value)
-  const fits = (json: Json): boolean => (typeof json === 'string' ? json === wanted : printJson(json) === value)
-  const isScalar = !/^[[{]/.test(value)
-  return {
-    header: (key, datum) => key === path && isText(datum, wanted),
-    datum({ text }) {
-      // Most records can be ruled out without being parsed. The exception is a record with an escape sequence, which
-      // could hide the value.
-      if (isScalar && !text.includes(wanted) && !text.includes('\\')) return false
-      const parsed = parseJson(text)
-      return parsed.ok && hasField(parsed.value, names.split('.'), fits)
+function testOf(condition: Condition): Test {
+  switch (condition.kind) {
+    case 'text':
+      return textTest(condition.text)
+    case 'literal':
+      return literalTest(condition.text)
+    case 'comparison':
+      return comparisonTest(condition)
+    case 'not': {
+      const test = testOf(condition.part)
+      return (record) => !test(record)
+    }
+    case 'pattern':
+      throw new TypeError('a pattern is always the whole filter')
+    default: {
+      const tests = condition.parts.map(testOf)
+      if (condition.kind === 'or') return (record) => tests.some((test) => test(record))
+      return (record) => tests.every((test) => test(record))
     }
   }
 }
 
-/** If the path has no array index, any item of an array can match. A field name can itself contain dots. */
-function hasField(json: Json | undefined, path: readonly string[], fits: (json: Json) => boolean): boolean {
-  if (json === undefined) return false
-  if (path.length === 0 && fits(json)) return true
-  if (isJsonObject(json)) {
-    return path.some((_, last) => hasField(json.get(path.slice(0, last + 1).join('.')), path.slice(last + 1), fits))
+function textTest(search: string): Test {
+  const contains = containsText(search)
+  const bytes = /^(?:[\da-f]{2} ?)+$/i.test(search) ? Buffer.from(search.replaceAll(' ', ''), 'hex') : undefined
+  // The search `42` must not find the Long 66, whose last byte is 0x42.
+  const searchesNumbers = /[a-f ]|^00/i.test(search)
+  const hasBytes = ({ decoded: { format, data } }: SearchedDatum): boolean =>
+    bytes !== undefined && (format === 'hex' || (searchesNumbers && isJavaFormat(format))) && data.includes(bytes)
+  // Data that was guessed to be a number may really be a short text with control characters.
+  const hasRawText = ({ decoded: { format, data, isGuess } }: SearchedDatum): boolean =>
+    isGuess === true && isJavaFormat(format) && search.length >= 3 && contains(data.toString())
+  const fits = (datum: SearchedDatum): boolean => contains(datum.text) || hasBytes(datum) || hasRawText(datum)
+  return (record) => record.some(fits, contains)
+}
+
+/** `"id": 1` must not match `"id": 12`, so in JSON, text that ends in a digit must end a number or be in a string. */
+function literalTest(text: string): Test {
+  const contains = containsText(text)
+  const endings = /\d$/.test(text) ? [',', '}', ']'].map((next) => containsText(text + next)) : [contains]
+  const fits = (datum: SearchedDatum): boolean =>
+    contains(datum.text) && (endings.some((ends) => ends(datum.text)) || hasString(datum.json, contains))
+  return (record) => record.some(fits, contains)
+}
+
+/**
+ * Returns a function that finds the values of a field. Most records can be ruled out without being parsed, because their
+ * text lacks all of the `needles`, or lacks the name of the field if there are no needles.
+ */
+function fieldReader({ names, depth }: FieldPath, needles?: readonly string[]): (record: SearchedRecord) => Json[] {
+  function readerOf(spelled: readonly string[]) {
+    const folded = spelled.map(fold)
+    const clues = (needles ?? [spelled.findLast((name) => !/^\d+$/.test(name)) ?? '']).map(containsText)
+    const isCandidate = (text: string): boolean => clues.some((contains) => contains(text))
+    return (record: SearchedRecord) => record.valuesAt(folded, depth, isCandidate)
   }
-  if (!isJsonArray(json)) return false
-  if (/^\d+$/.test(path[0] ?? '')) return hasField(json[Number(path[0])], path.slice(1), fits)
-  return json.some((item) => hasField(item, path, fits))
+  const readAsTyped = readerOf(names)
+  // The field `order_id` of a .proto file is named `orderId` in Protobuf's JSON form.
+  const joined = names.map((name) => name.replaceAll(/(?<=[^_])_(?=[^_])/g, ''))
+  if (joined.join() === names.join()) return readAsTyped
+  const readJoined = readerOf(joined)
+  return (record) => {
+    const values = readAsTyped(record)
+    return values.length > 0 ? values : readJoined(record)
+  }
+}
+
+function presenceTest(path: FieldPath): Test {
+  const valuesIn = fieldReader(path)
+  return (record) => valuesIn(record).length > 0
+}
+
+function comparisonTest({ path, operator, operands }: Comparison): Test {
+  const tests = operands.map((operand) => valueTest(operator, operand))
+  const needles = operator === '=' ? operands.map(needleOf) : ['']
+  const valuesIn = fieldReader(path, needles.includes('') ? undefined : needles)
+  return (record) => {
+    const values = valuesIn(record)
+    return values.length > 0 && values.some((value) => tests.some((test) => test(value))) !== (operator === '!=')
+  }
+}
+
+/** Returns text that a record must contain if one of its fields equals the operand. The text may be empty. */
+function needleOf({ text, isQuoted, json }: Operand): string {
+  if (isQuoted) return text
+  if (json !== undefined || timeOf(text) !== undefined) return ''
+  // A number can be written with an exponent, which moves its decimal point.
+  return parseDecimal(text) === undefined ? text.split('*')[0]! : ''
 }

@@ -1,7 +1,6 @@
 import type { KafkaRecord } from '@gregor/protocol'
-import { schemaHeaders } from '@gregor/schemas'
 import type { DatumDraft, OpenedRecord, RecordDraft } from '../responses.ts'
-import { cut, datumOf, type Decode, type Decoded, decodePlain, hexText } from './decode.ts'
+import { cut, datumOf, type Decode, decodeAs, type Decoded, decodePlain, hexText } from './decode.ts'
 
 const VALUE_LENGTH = 256 << 10
 const KEY_LENGTH = 16 << 10
@@ -22,32 +21,30 @@ export function openRecord(partition: number, record: KafkaRecord, decode: Decod
     headerCount: record.headers.length,
     headers: headers.map(({ key, value }) => ({
       key: cut(key, HEADER_KEY_LENGTH),
-      value: datumOf(decodePlain(value), Math.floor(HEADERS_LENGTH / headers.length))
+      value: datumOf(decodeAs(value), Math.floor(HEADERS_LENGTH / headers.length))
     })),
-    draft: draftOf(record, forForm)
+    draft: draftOf(partition, record, forForm)
   }
 }
 
-function recordBytes({ key, value, headers }: KafkaRecord): number {
+export function recordBytes({ key, value, headers }: KafkaRecord): number {
   const own = (key?.length ?? 0) + (value?.length ?? 0)
   return headers.reduce((sum, header) => sum + header.key.length + (header.value?.length ?? 0), own)
 }
 
-function draftOf(record: KafkaRecord, decode: Decode): RecordDraft | null {
+function draftOf(partition: number, record: KafkaRecord, decode: Decode): RecordDraft | null {
   if (record.headers.length > HEADERS_MAX || recordBytes(record) > VALUE_LENGTH) return null
+  if (record.headers.some(({ rawKey }) => rawKey !== undefined)) return null
   const sides = { key: datumDraft(decode(record, 'key')), value: datumDraft(decode(record, 'value')) }
   if (sides.key.text.length + sides.value.text.length > VALUE_LENGTH) return null
-  // The form adds the schema id to the data as a prefix. If the schema header were kept too, consumers would treat that
-  // prefix as data.
-  const replaced: string[] = (['key', 'value'] as const)
-    .filter((side) => sides[side].encoding === 'schema')
-    .map((side) => schemaHeaders[side])
-  const headers = record.headers.filter(({ key }) => !replaced.includes(key))
-  return { ...sides, headers: headers.map(({ key, value }) => ({ key, value: datumDraft(decodePlain(value)) })) }
+  const headers = record.headers.map(({ key, value }) => ({ key, value: datumDraft(decodePlain(value)) }))
+  return { partition, ...sides, headers }
 }
 
-function datumDraft({ format, data, text, schemaId, message, original }: Decoded): DatumDraft {
-  if (schemaId !== undefined) return { isNull: false, encoding: 'schema', text, schemaId, message, original }
-  if (format === 'hex') return { isNull: false, encoding: 'hex', text: hexText(data) }
-  return { isNull: format === 'null', encoding: 'text', text }
+function datumDraft({ format, data, text, schemaId, message, original, prefix }: Decoded): DatumDraft {
+  if (schemaId !== undefined) return { isNull: false, encoding: 'schema', text, schemaId, message, original, prefix }
+  if (format === 'null') return { isNull: true, encoding: 'text', text }
+  return format === 'text'
+    ? { isNull: false, encoding: 'text', text }
+    : { isNull: false, encoding: 'hex', text: hexText(data) }
 }

@@ -1,5 +1,12 @@
 import { err, ok, type Result } from '@gregor/base'
-import { type Outcome, readPayload, readSchemaTag, type SchemaSource, type SchemaTag } from '@gregor/schemas'
+import {
+  framePayload,
+  type Outcome,
+  readPayload,
+  readSchemaTag,
+  type SchemaSource,
+  type SchemaTag
+} from '@gregor/schemas'
 import type * as SchemaEngine from '@gregor/schemas/engine'
 import type { Decoded } from './decode.ts'
 
@@ -99,6 +106,7 @@ export class SchemaDecoder {
     const checked = use === 'form' ? codec.value.decodeAndCheck(payload, 'wrapped') : undefined
     const text = checked?.ok ? ok(checked.value.text) : codec.value.decode(payload, { unions: 'plain', exact: true })
     if (!text.ok) return misfit(text.error.message)
+    const hasOwnPrefix = use === 'form' && (header != null || !framePayload(id, payload).equals(data))
     return ok({
       format,
       data,
@@ -106,6 +114,7 @@ export class SchemaDecoder {
       schemaId: id,
       note,
       original: checked?.ok && !checked.value.isReversible ? Buffer.from(payload.bytes).toString('base64') : undefined,
+      prefix: hasOwnPrefix ? data.toString('base64', 0, data.length - payload.bytes.length) : undefined,
       message: messageNames?.get(payload.indexes?.join('.') ?? '0')
     })
   }

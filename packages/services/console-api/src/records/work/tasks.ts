@@ -1,17 +1,20 @@
 import { err, ok, type Result } from '@gregor/base'
 import { type KafkaRecord, prepareZstd, ProtocolError } from '@gregor/protocol'
 import type { SchemaTag } from '@gregor/schemas'
-import type { OpenedRecord, ReadAs, ScanOrder } from '../responses.ts'
+import type { Filter } from '../filter/condition.ts'
+import type { OpenedRecord, ReadAs, SaveFormat, ScanOrder } from '../responses.ts'
 import type { Sifted } from '../read/scan.ts'
 import type { Slice } from '../read/slices.ts'
 import { createDecoder, type Decode, type Side } from './decode.ts'
-import { compileFilter, type Filter } from './filter.ts'
+import { compileFilter } from './filter.ts'
 import { openRecord } from './open.ts'
+import { savedLine } from './saved-line.ts'
 import { Codecs, type KnownSchemas, SchemaDecoder } from './schema-decoder.ts'
-import { batchesIn, recordsIn, sift } from './sift.ts'
+import { batchesIn, recordsIn, rowOf, sift } from './sift.ts'
 
 export type Job =
   | { readonly kind: 'sift'; readonly filter: Filter; readonly order: ScanOrder; readonly rowsMax: number }
+  | { readonly kind: 'save'; readonly filter: Filter; readonly topic: string; readonly format: SaveFormat }
   | { readonly kind: 'open' }
   | { readonly kind: 'copy' }
 
@@ -20,6 +23,7 @@ export type RawRecord = Pick<KafkaRecord, 'key' | 'value' | 'headers'>
 /** `open` and `copy` return the first record of the slice, if there is one. */
 export interface JobResults {
   readonly sift: Sifted
+  readonly save: Sifted<string>
   readonly open: OpenedRecord | undefined
   readonly copy: RawRecord | undefined
 }
@@ -37,6 +41,9 @@ export interface Done {
   /** The schemas that the worker does not have, but needs in order to produce a better result. */
   readonly wanted: readonly SchemaTag[]
 }
+
+/** These limits bound the text that one task returns, however well a batch was compressed. */
+const saving = { order: 'oldest', rowsMax: 5000, matchedBytesMax: 1 << 20 } as const
 
 let codecs: Codecs | undefined
 
@@ -58,9 +65,19 @@ export async function runTask(task: Task): Promise<Done> {
 function runJob(task: Task, schemas: SchemaDecoder): Done['result'] {
   const { job, slice, readAs, batchBytesMax } = task
   const decode = createDecoder(readAs, (data, header) => schemas.decode(data, header, 'display'))
-  if (job.kind === 'sift') {
-    const matches = compileFilter(job.filter, decode)
-    return matches.ok ? ok(sift(slice, { ...job, batchBytesMax, decode, matches: matches.value })) : matches
+  if ('filter' in job) {
+    const matches = compileFilter(job.filter, decode, readAs.key)
+    if (!matches.ok) return matches
+    const options = { batchBytesMax, matches: matches.value }
+    return job.kind === 'sift'
+      ? ok(sift(slice, { ...job, ...options, render: (partition, record) => rowOf(partition, record, decode) }))
+      : ok(
+          sift(slice, {
+            ...saving,
+            ...options,
+            render: (partition, record) => savedLine({ ...job, partition }, record, decode)
+          })
+        )
   }
   const [batch] = batchesIn(slice)
   const [record] = batch === undefined ? [] : recordsIn(slice, batch, batchBytesMax).records

@@ -44,12 +44,18 @@ describe('opening a record', () => {
     expect((await run([hex(digits)])).result).toMatchObject(ok({ value, draft: { value: draft } }))
   })
 
-  test('takes the schema id from a header and leaves that header out of the form', async () => {
+  test('takes the schema id from a header and keeps that header in the form', async () => {
     const headers = [{ key: '__value_schema_id', value: hex('00 00000001') }]
     const { result } = await run([hex('')], {
       slice: sliceOf(batchOf([{ offset: 0, value: hex('02 02 61'), headers }]))
     })
-    expect(result).toMatchObject(ok({ value: { text: '"a"' }, headerCount: 1, draft: { headers: [] } }))
+    expect(result).toMatchObject(
+      ok({
+        value: { text: '"a"' },
+        headerCount: 1,
+        draft: { value: { prefix: '' }, headers: [{ key: '__value_schema_id' }] }
+      })
+    )
   })
 
   test('the form gets the complete data, even if some of it is lost when the record is displayed as text', async () => {
@@ -70,6 +76,13 @@ describe('opening a record', () => {
   })
 })
 
+test('a header name that is not UTF-8 keeps its bytes when the record is resent, and is not offered to the form', async () => {
+  const headers = [{ key: '\ufffd', rawKey: hex('ff'), value: null }]
+  const slice = sliceOf(batchOf([{ offset: 0, headers }]))
+  expect((await run([hex('')], { slice, job: { kind: 'copy' } })).result).toMatchObject(ok({ headers }))
+  expect((await run([hex('')], { slice })).result).toMatchObject(ok({ draft: null }))
+})
+
 describe('filtering a slice', () => {
   test('requests the most frequent unknown schemas first', async () => {
     const { wanted } = await run(['0000000007', '0000000008', '0000000008', '0000000000'].map(hex), { job: sifting })
@@ -79,7 +92,11 @@ describe('filtering a slice', () => {
   test('skips and reports a batch that is too large', async () => {
     const { result } = await run([Buffer.alloc(2000), hex('61')], { job: sifting, batchBytesMax: 1000 })
     expect(result).toMatchObject(
-      ok({ notes: [expect.stringContaining('Offsets 0 to 0 of partition 0 were skipped')], edge: 1 })
+      ok({
+        notes: [expect.stringContaining('Offsets 0 to 0 of partition 0 were skipped')],
+        edge: 1,
+        coverage: { skipped: 1 }
+      })
     )
   })
 

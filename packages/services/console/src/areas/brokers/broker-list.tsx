@@ -1,5 +1,18 @@
 import type { BrokerRow, BrokersResponse } from '@gregor/console-api/responses'
-import { countText, Loaded, Page, path, plural, Table, Text, Time, useResource, type Column } from '../../ui/index.ts'
+import {
+  countText,
+  Facts,
+  Loaded,
+  Page,
+  path,
+  plural,
+  Status,
+  Table,
+  Text,
+  Time,
+  useResource,
+  type Column
+} from '../../ui/index.ts'
 import { inSyncText, MemoryUse, Roles, DiskSpace, State } from './parts.tsx'
 
 const columns: readonly Column<BrokerRow>[] = [
@@ -45,9 +58,22 @@ function fullestDisk({ report }: BrokerRow) {
   return dir && <DiskSpace {...dir} />
 }
 
-function summaryOf({ brokers, clusterId }: BrokersResponse): string {
-  const up = brokers.filter(({ state }) => state === 'up').length
-  return `${up} of ${plural(brokers.length, 'broker')} up${clusterId === null ? '' : ` in cluster ${clusterId}`}`
+const isUp = ({ state }: BrokerRow): boolean => state === 'up'
+
+const upText = (brokers: readonly BrokerRow[]): string =>
+  `${brokers.filter(isUp).length} of ${plural(brokers.length, 'broker')} up`
+
+const summaryOf = ({ brokers, clusterId }: BrokersResponse): string =>
+  `${upText(brokers)}${clusterId === null ? '' : ` in cluster ${clusterId}`}`
+
+function Sites({ brokers }: Pick<BrokersResponse, 'brokers'>) {
+  if (brokers.every(({ site }) => site === null)) return null
+  const facts = [...new Set(brokers.map(({ site }) => site))].map((site) => {
+    const own = brokers.filter((broker) => broker.site === site)
+    const tone = own.every(isUp) ? 'ok' : own.some(isUp) ? 'warn' : 'bad'
+    return [site === null ? 'No site' : `Site ${site}`, <Status tone={tone}>{upText(own)}</Status>] as const
+  })
+  return <Facts facts={Object.fromEntries(facts)} />
 }
 
 export function BrokerList() {
@@ -55,7 +81,12 @@ export function BrokerList() {
   return (
     <Page title="Brokers" summary={resource.data && summaryOf(resource.data)}>
       <Loaded resource={resource}>
-        {({ brokers }) => <Table label="Brokers" columns={columns} rows={brokers} rowKey={({ id }) => id} />}
+        {({ brokers }) => (
+          <>
+            <Sites brokers={brokers} />
+            <Table label="Brokers" columns={columns} rows={brokers} rowKey={({ id }) => id} />
+          </>
+        )}
       </Loaded>
     </Page>
   )

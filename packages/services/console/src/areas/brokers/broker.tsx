@@ -73,11 +73,22 @@ function Details(broker: BrokerResponse) {
           Fenced: fencedMs === null ? undefined : <Ago ms={fencedMs} />,
           Leaders: countText(broker.leaders),
           'Replicas in sync': inSyncText(broker),
+          Site: broker.site === null ? undefined : <Text value={broker.site} />,
           Rack: broker.rack === null ? undefined : <Text value={broker.rack} />,
           ...(report && { Version: report.version, Started: <Ago ms={report.startedMs} />, Clock: clockText(report) })
         }}
       />
       {report && <Resources {...report} />}
+      {report && report.roundTrips.length > 0 && (
+        <Section title="Round trips">
+          <Table
+            label="Round trips"
+            columns={roundTripColumns}
+            rows={report.roundTrips}
+            rowKey={({ peer }) => String(peer)}
+          />
+        </Section>
+      )}
       <Section title="Listeners">
         <Table label="Listeners" columns={listenerColumns} rows={listeners} rowKey={({ name }) => name} />
       </Section>
@@ -149,6 +160,12 @@ const dirColumns: readonly Column<BrokerReport['dirs'][number]>[] = [
       </>
     )
   }
+]
+
+const roundTripColumns: readonly Column<BrokerReport['roundTrips'][number]>[] = [
+  { title: 'Node', cell: ({ peer }) => String(peer) },
+  { title: 'Rack', cell: ({ rack }) => rack !== null && <Text value={rack} /> },
+  { title: 'Round trip', kind: 'number', cell: ({ ms }) => `${ms.toFixed(1)} ms` }
 ]
 
 const listenerColumns: readonly Column<BrokerResponse['listeners'][number]>[] = [

@@ -1,3 +1,4 @@
+import { measureOf } from '@gregor/base/format'
 import type { ConfigChanged, ConfigEdit, ConfigPreview, ConfigRow } from '@gregor/console-api/responses'
 import { useState } from 'preact/hooks'
 import {
@@ -15,7 +16,7 @@ import {
   TextField,
   usePreview
 } from '../../ui/index.ts'
-import { measureOf, withoutUnit } from './amounts.ts'
+import { withoutUnit } from './amounts.ts'
 import { ConfigValue } from './config-value.tsx'
 
 export interface ConfigOwner {

@@ -26,6 +26,11 @@ const whyFixed = {
   none: 'This config has no effect in Gregor'
 }
 
+const whyCopied = ({ copied }: ConfigList, { key }: ConfigRow): string | undefined =>
+  copied?.keys.includes(key) === true
+    ? `Link ${copied.link} copies this config. Change it in the source cluster`
+    : undefined
+
 const isSet = ({ source }: ConfigRow): boolean => source !== 'default'
 
 /** Overridden configs come first. Configs that have no effect come last. */
@@ -59,7 +64,7 @@ function ConfigTable({ owner, list }: { readonly owner: ConfigOwner; readonly li
       changes
       label={`Edit ${config.key}`}
       denied={list.denied.change}
-      off={config.isOwn ? undefined : whyFixed[config.effect]}
+      off={whyCopied(list, config) ?? (config.isOwn ? undefined : whyFixed[config.effect])}
       onClick={() => (edited.value = config)}
     >
       Edit

@@ -11,11 +11,16 @@ interface Reason {
 
 type Observed = Pick<GroupResponse, 'lag' | 'partitions' | 'members' | 'history' | 'share'>
 
+/** Healthy consumers usually commit within a few seconds. */
+const FIRST_COMMIT_SECONDS = 60
 const restless = { leavesMin: 5, withinMs: 600_000 }
 
 /** Explains why a group is behind, as far as the brokers can determine. */
 export function diagnose(group: Observed, nowMs: number): Reason[] {
-  const own = group.share === null ? [deserted, unassigned, unsettled, held] : [withoutWorkers]
+  const own =
+    group.share === null
+      ? [beyondEnd, uncommitted, unplaced, deserted, unassigned, unsettled, held]
+      : [unfetched, withoutWorkers]
   return [expired, leaderless, ...own].flatMap((check) => check(group, nowMs) ?? [])
 }
 
@@ -38,7 +43,7 @@ function expired({ partitions, share }: Observed): Reason | undefined {
 }
 
 function leaderless({ partitions }: Observed): Reason | undefined {
-  const found = partitions.filter(({ committed, end }) => committed !== null && end === null)
+  const found = partitions.filter(({ end, isUnsubscribed }) => end === null && !isUnsubscribed)
   if (found.length === 0) return undefined
   return {
     tone: 'warn',
@@ -46,6 +51,37 @@ function leaderless({ partitions }: Observed): Reason | undefined {
     text: `The lag in ${named(found)} is unknown.`,
     link: { label: 'See what is wrong', href: '#/' }
   }
+}
+
+function beyondEnd({ partitions }: Observed): Reason | undefined {
+  const found = partitions.filter(({ committed, countedFrom }) => committed !== null && countedFrom !== null)
+  if (found.length === 0) return undefined
+  const text = `In ${named(found)}, consumers continue at the position set by \`auto.offset.reset\`. If the log grows past the offset first, they skip all records before it.`
+  return { tone: 'warn', title: 'A committed offset is beyond the end of the log.', text }
+}
+
+function uncommitted({ partitions }: Observed): Reason | undefined {
+  const found = partitions.filter(
+    ({ committed, isUpperBound, lagSeconds }) =>
+      committed === null && !isUpperBound && (lagSeconds ?? 0) >= FIRST_COMMIT_SECONDS
+  )
+  if (found.length === 0) return undefined
+  const text = `Records are waiting in ${named(found)}. The consumer may keep failing on its first record, or may not commit at all.`
+  return { tone: 'warn', title: 'A consumer has never committed an offset.', text }
+}
+
+function unplaced({ partitions }: Observed): Reason | undefined {
+  const found = partitions.filter(({ committed, isUpperBound }) => committed === null && isUpperBound)
+  if (found.length === 0) return undefined
+  const text = `The group has no committed offset in ${named(found)}, so the lag counts the whole log. A consumer with \`auto.offset.reset=latest\` skips these records.`
+  return { tone: 'info', title: 'The position of the group is unknown.', text }
+}
+
+function unfetched({ partitions }: Observed): Reason | undefined {
+  const found = partitions.filter(({ isUpperBound }) => isUpperBound)
+  if (found.length === 0) return undefined
+  const text = `No worker has fetched from ${named(found)} yet, so the lag counts the whole log. \`share.auto.offset.reset\` determines where the group starts.`
+  return { tone: 'info', title: 'The position of the group is unknown.', text }
 }
 
 function deserted(group: Observed, nowMs: number): Reason | undefined {
@@ -70,7 +106,7 @@ function withoutWorkers(group: Observed): Reason | undefined {
 function unassigned({ partitions, members }: Observed): Reason | undefined {
   const found = partitions.filter((partition) => partition.member === null && isBehind(partition))
   if (members.length === 0 || found.length === 0) return undefined
-  const text = `No member is assigned ${named(found)}. The group is rebalancing, or no longer subscribes to the topic.`
+  const text = `No member is assigned ${named(found)}. The group is probably rebalancing.`
   return { tone: 'info', title: 'Some partitions have no consumer.', text }
 }
 

@@ -1,37 +1,12 @@
 import type { GroupListResponse, GroupRow } from '@gregor/console-api/responses'
-import {
-  Badge,
-  type Column,
-  Command,
-  Empty,
-  Loaded,
-  Page,
-  path,
-  SearchedTable,
-  TextLink,
-  useResource
-} from '../../ui/index.ts'
+import { type Column, Command, Empty, Loaded, Page, SearchedTable, useResource } from '../../ui/index.ts'
 import { Incomplete } from './incomplete.tsx'
 import { DeletedGroups } from './kept-offsets.tsx'
 import { NameLinks } from './name-links.tsx'
-import { GroupState, lagColumns } from './words.tsx'
+import { groupColumns, lagColumns } from './words.tsx'
 
 const columns: readonly Column<GroupRow>[] = [
-  {
-    title: 'Group',
-    sortBy: ({ id }) => id,
-    cell: ({ id }) => <TextLink href={path`#/groups/${id}`} value={id || '(no name)'} />
-  },
-  {
-    title: 'State',
-    sortBy: ({ state }) => state,
-    cell: ({ state }) => (
-      <span class="nowrap">
-        <GroupState state={state} />
-      </span>
-    )
-  },
-  { title: 'Protocol', cell: ({ type }) => <Badge>{type}</Badge> },
+  ...groupColumns,
   { title: 'Topics', cell: ({ topics }) => <NameLinks area="topics" names={topics} /> },
   ...lagColumns
 ]

@@ -1,7 +1,6 @@
 import type { GroupResponse } from '@gregor/console-api/responses'
 import {
   Callout,
-  Count,
   countText,
   DialogButton,
   Facts,
@@ -18,6 +17,7 @@ import {
   withQuery
 } from '../../ui/index.ts'
 import { Configs } from '../configs/index.tsx'
+import { DeadLetters } from './dead-letters.tsx'
 import { DeleteGroup } from './delete-group.tsx'
 import { diagnose } from './diagnose.ts'
 import { History } from './history.tsx'
@@ -27,7 +27,8 @@ import { Members } from './members.tsx'
 import { MoveOffsets } from './move-offsets.tsx'
 import { Partitions } from './partitions.tsx'
 import { Deliveries } from './share.tsx'
-import { Behind, GroupState } from './words.tsx'
+import { UnsubscribedTopics } from './unsubscribed.tsx'
+import { Behind, GroupState, Lag } from './words.tsx'
 
 const ShareConfigs = ({ group }: { readonly group: GroupResponse }) => (
   <Configs type="group" name={group.id} keys={/^(?:share|errors)\./} />
@@ -36,6 +37,7 @@ const ShareConfigs = ({ group }: { readonly group: GroupResponse }) => (
 const allViews = [
   { name: 'partitions', label: 'Partitions', View: Partitions },
   { name: 'record', label: 'Look up a record', View: LookUp, needsShare: true },
+  { name: 'dead-letters', label: 'Dead letters', View: DeadLetters, needsShare: true },
   { name: 'members', label: 'Members', View: Members },
   { name: 'history', label: 'History', View: History },
   { name: 'configs', label: 'Configs', View: ShareConfigs, needsShare: true },
@@ -86,13 +88,13 @@ function Actions({ group }: { readonly group: GroupResponse }) {
 }
 
 function Summary({ group }: { readonly group: GroupResponse }) {
-  const { state, lag, members, type, assignor, coordinator, share } = group
+  const { state, members, type, assignor, coordinator, share } = group
   return (
     <>
       <Facts
         facts={{
           State: <GroupState state={state} />,
-          'Lag in records': <Count value={lag} />,
+          'Lag in records': <Lag {...group} scheduled={null} />,
           'Behind by': <Behind {...group} />,
           Members: countText(members.length),
           Protocol: (
@@ -109,6 +111,7 @@ function Summary({ group }: { readonly group: GroupResponse }) {
           <strong>{title}</strong> <Sentence value={text} /> {link && <a href={link.href}>{link.label}</a>}
         </Callout>
       ))}
+      <UnsubscribedTopics group={group} />
     </>
   )
 }

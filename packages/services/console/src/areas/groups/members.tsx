@@ -1,15 +1,18 @@
-import type { GroupResponse, GroupMemberRow } from '@gregor/console-api/responses'
-import { Ago, type Column, countText, Dash, Empty, Table, Text } from '../../ui/index.ts'
+import type { GroupResponse, GroupMemberRow, GroupPartition } from '@gregor/console-api/responses'
+import { Ago, type Column, Dash, Empty, Table, Text } from '../../ui/index.ts'
+import { boundOf, Lag } from './words.tsx'
 
 export function Members({ group }: { readonly group: GroupResponse }) {
-  const lags = new Map<string | null, bigint>()
-  for (const { member, lag } of group.partitions) lags.set(member, (lags.get(member) ?? 0n) + BigInt(lag ?? 0))
-  const lagOf = ({ id }: GroupMemberRow): bigint => lags.get(id) ?? 0n
+  const owned = new Map<string | null, GroupPartition[]>(group.members.map(({ id }) => [id, []]))
+  for (const row of group.partitions) owned.get(row.member)?.push(row)
+  const partitionsOf = ({ id }: GroupMemberRow) => owned.get(id) ?? []
+  const lagOf = (member: GroupMemberRow): bigint =>
+    partitionsOf(member).reduce((sum, { lag }) => sum + BigInt(lag ?? 0), 0n)
   const lagColumn: Column<GroupMemberRow> = {
     title: 'Lag in records',
     kind: 'number',
     sortBy: (member) => Number(lagOf(member)),
-    cell: (member) => countText(lagOf(member))
+    cell: (member) => <Lag lag={String(lagOf(member))} bound={boundOf(partitionsOf(member))} />
   }
   const columns: readonly Column<GroupMemberRow>[] = [
     { title: 'Client', sortBy: ({ clientId }) => clientId, cell: (member) => <Client {...member} /> },

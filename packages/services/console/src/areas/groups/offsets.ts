@@ -1,6 +1,6 @@
 import { plural } from '@gregor/base/format'
 import type { OffsetMove } from '@gregor/console-api/responses'
-import { commandLine, gregor } from '../../ui/command-line.ts'
+import { gregor } from '../../ui/command-line.ts'
 
 export const partitionName = ({ topic, partition }: Pick<OffsetMove, 'topic' | 'partition'>): string =>
   `${topic}-${partition}`
@@ -27,16 +27,14 @@ export function exactCommands(group: string, moves: readonly OffsetMove[], isSha
     .filter(({ from, to }) => from !== to)
     .map(({ topic, partition, to }) =>
       to === null
-        ? removeCommand(group, isShare ? ['share', topic] : ['consumer', `${topic}:${partition}`])
+        ? deleteOffsetsCommand(group, isShare ? topic : `${topic}:${partition}`)
         : resetCommand(group, `${topic}:${partition}`, ['--to-offset', to, ...(isShare ? ['--share'] : [])])
     )
   return [...new Set(lines)].join('\n')
 }
 
-function removeCommand(group: string, [type, topic]: readonly [string, string]): string {
-  const options = ['--bootstrap-server', 'BROKER:9092', '--delete-offsets', '--group', group, '--topic', topic]
-  return commandLine(`kafka-${type}-groups.sh`, ...options)
-}
+export const deleteOffsetsCommand = (group: string, topic: string): string =>
+  gregor('groups', 'delete-offsets', '--topic', topic, group.startsWith('-') && '--', group)
 
 export function resetCommand(group: string, topic: string | undefined, target: readonly string[]): string {
   const partitions = topic === undefined ? ['--all-topics'] : ['--topic', topic]

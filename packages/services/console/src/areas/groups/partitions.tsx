@@ -18,7 +18,7 @@ import {
 import { MoveOffsets } from './move-offsets.tsx'
 import { partitionName } from './offsets.ts'
 import { PartitionStory, Waiting } from './share.tsx'
-import { lagColumns } from './words.tsx'
+import { boundOf, lagColumns } from './words.tsx'
 
 export function Partitions({ group }: { readonly group: GroupResponse }) {
   const moved = useSignal<GroupPartition | undefined>(undefined)
@@ -30,7 +30,7 @@ export function Partitions({ group }: { readonly group: GroupResponse }) {
     group.share === null
       ? [
           { title: 'Member', cell: ({ member }) => <Reader member={members.get(member)} /> },
-          { title: 'Committed', kind: 'number', cell: ({ committed }) => <Count value={committed} /> }
+          { title: 'Committed', kind: 'number', cell: (row) => <Committed {...row} /> }
         ]
       : [
           { title: 'Records', cell: (row) => <Waiting counts={deliveries.get(partitionName(row))?.counts} /> },
@@ -57,7 +57,10 @@ export function Partitions({ group }: { readonly group: GroupResponse }) {
         </>
       )
     },
-    ...lagColumns.map((column) => ({ ...column, cell: (row: GroupPartition) => column.cell({ ...row, scheduled }) })),
+    ...lagColumns.map((column) => ({
+      ...column,
+      cell: (row: GroupPartition) => column.cell({ ...row, scheduled, bound: boundOf([row]) })
+    })),
     actionColumn((row) => (
       <Button
         small
@@ -90,8 +93,19 @@ export function Partitions({ group }: { readonly group: GroupResponse }) {
   )
 }
 
-function nextRecords({ topic, partition, committed }: GroupPartition): string {
-  return withQuery(path`#/topics/${topic}`, { partition, ...(committed !== null && { from: 'offset', at: committed }) })
+function nextRecords({ topic, partition, committed, countedFrom }: GroupPartition): string {
+  const at = countedFrom ?? committed
+  return withQuery(path`#/topics/${topic}`, { partition, ...(at !== null && { from: 'offset', at }) })
+}
+
+function Committed({ committed, countedFrom, isUpperBound, lag }: GroupPartition) {
+  if (committed !== null) return <Count value={committed} />
+  const isStartKnown = countedFrom !== null && !isUpperBound && (lag !== '0' || countedFrom !== '0')
+  return (
+    <>
+      <span class="muted">Never</span> {isStartKnown && <small>started at {countText(countedFrom)}</small>}
+    </>
+  )
 }
 
 function Reader({ member }: { readonly member: GroupMemberRow | undefined }) {

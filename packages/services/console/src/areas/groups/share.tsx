@@ -22,7 +22,7 @@ const states = Object.entries({
   archiving: 'Being dead-lettered'
 }) as [keyof DeliveryCounts, string][]
 
-export function Deliveries({ partitions, missing, deadLetters }: ShareGroupFacts) {
+export function Deliveries({ partitions, missing, faults, deadLetters }: ShareGroupFacts) {
   const total = (state: keyof DeliveryCounts) =>
     partitions.length === 0 ? <Dash /> : countText(partitions.reduce((sum, { counts }) => sum + counts[state], 0))
   return (
@@ -33,6 +33,9 @@ export function Deliveries({ partitions, missing, deadLetters }: ShareGroupFacts
           'Dead-letter topic': <DeadLetterTopic deadLetters={deadLetters} />
         }}
       />
+      {faults.map((fault) => (
+        <Message key={fault} tone="bad" value={fault} />
+      ))}
       <Incomplete title="These figures may be too low." reasons={missing} />
       {deadLetters?.fault != null && <Message tone="warn" value={deadLetters.fault} />}
       {deadLetters?.areCopies === false && (

@@ -14,7 +14,7 @@ import {
   type Resource,
   type Tone
 } from '../../ui/index.ts'
-import { Findings } from './problems.tsx'
+import { Findings, incidentsOf } from './problems.tsx'
 import { RunbookDialog } from './runbook-dialog.tsx'
 import { Trends } from './trends.tsx'
 
@@ -49,12 +49,13 @@ function Overview() {
 }
 
 /** The status is green only if every check completed and the result is recent. */
-function verdictOf({ problems, checks }: OverviewResponse, isStale: boolean): [Tone, string] {
+function verdictOf({ problems, remarks, checks }: OverviewResponse, isStale: boolean): [Tone, string] {
+  if (isStale) return ['neutral', 'The state of the cluster is unknown']
   if (problems.length > 0) {
     const tone = problems.some(({ severity }) => severity === 'critical') ? 'bad' : 'warn'
-    return [tone, `${plural(problems.length, 'problem needs', 'problems need')} attention`]
+    return [tone, `${plural(incidentsOf(problems).length, 'problem needs', 'problems need')} attention`]
   }
-  if (isStale) return ['neutral', 'The state of the cluster is unknown']
+  if (remarks.some(({ level }) => level === 'problem')) return ['neutral', 'A possible problem is being checked']
   if (checks.some(({ state }) => state === 'unknown'))
     return ['neutral', 'No problems found, but some checks are incomplete']
   return ['ok', 'The cluster is healthy']
@@ -92,7 +93,13 @@ const pageOfCheck: Readonly<Record<string, string>> = {
 
 function Checks({ checks }: Pick<OverviewResponse, 'checks'>) {
   const main = Object.keys(pageOfCheck).flatMap((name) => checks.filter((check) => check.name === name))
-  const others = checks.filter(({ state, text }) => state === 'unknown' && main.every((check) => check.text !== text))
+  // One reason often affects several checks, and is shown only once.
+  const others = checks.filter(
+    (check) =>
+      check.state === 'unknown' &&
+      !main.includes(check) &&
+      [...main, ...checks].find(({ text }) => text === check.text) === check
+  )
   return (
     <ul class="checks" aria-label="Checks">
       {[...main, ...others].map(({ name, state, text }) => (

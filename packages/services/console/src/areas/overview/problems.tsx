@@ -2,13 +2,36 @@ import { capitalized, sentence } from '@gregor/base/format'
 import type { ClusterFinding } from '@gregor/console-api/responses'
 import { Badge, countText, Icon, path, Sentence, Text, TextLink, Time } from '../../ui/index.ts'
 
+/** Groups the findings by incident. A consequence whose cause is not among the findings counts as a cause. */
+export function incidentsOf(findings: readonly ClusterFinding[]) {
+  return [...new Set(findings.map(({ incident }) => incident))].map((id) => {
+    const own = findings.filter(({ incident }) => incident === id)
+    const consequences = own.filter(({ causedBy }) => own.some((cause) => causedBy.includes(cause.id)))
+    return { id, causes: own.filter((finding) => !consequences.includes(finding)), consequences }
+  })
+}
+
 export function Findings(props: { readonly label: string; readonly findings: readonly ClusterFinding[] }) {
   const { label, findings } = props
   if (findings.length === 0) return null
   return (
     <ol class="problems" aria-label={label}>
-      {findings.map((finding) => (
-        <Finding key={finding.id} finding={finding} />
+      {incidentsOf(findings).map(({ id, causes, consequences }) => (
+        <li key={id}>
+          {causes.map((finding) => (
+            <Finding key={finding.id} finding={finding} />
+          ))}
+          {consequences.length > 0 && (
+            <details class="consequences">
+              <summary>
+                As a result: <Text value={consequences.map(({ title }) => title).join('; ')} />
+              </summary>
+              {consequences.map((finding) => (
+                <Finding key={finding.id} finding={finding} />
+              ))}
+            </details>
+          )}
+        </li>
       ))}
     </ol>
   )
@@ -21,7 +44,7 @@ function Finding({ finding }: { readonly finding: ClusterFinding }) {
   // Omit the list if there is only one broker or group. The title already names it, and the "Why" button links to it.
   const listed = subjects[0]?.type === 'partition' || subjects[0]?.type === subjects[1]?.type ? links : links.slice(1)
   return (
-    <li class={tone} data-row>
+    <div class={`finding ${tone}`} data-row>
       <Icon name={tone} />
       <div class="problem-text">
         <div class="row">
@@ -63,7 +86,7 @@ function Finding({ finding }: { readonly finding: ClusterFinding }) {
           </a>
         )}
       </div>
-    </li>
+    </div>
   )
 }
 
@@ -75,6 +98,8 @@ function linkOf(subject: ClusterFinding['subjects'][number]): { href: string; wo
     }
     case 'group':
       return { href: path`#/groups/${subject.group}`, words: subject.group }
+    case 'link':
+      return { href: '#/links', words: `link ${subject.link}` }
     case 'broker':
       return { href: path`#/brokers/${subject.broker}`, words: `broker ${subject.broker}` }
     default:

@@ -1,7 +1,7 @@
 import type { DatumDraft, RecordDraft, RecordPlace } from '@gregor/console-api/responses'
 import { commandLine, gregor } from '../../ui/command-line.ts'
 
-export interface NewRecord extends RecordDraft {
+export interface NewRecord extends Omit<RecordDraft, 'partition'> {
   readonly partition?: string | undefined
   readonly timestamp?: number | undefined
 }

@@ -23,7 +23,19 @@ const scopes = { all: 'Anywhere', key: 'In keys', value: 'In values', headers: '
 const hashes = { murmur2: 'By murmur2 (Java)', crc32: 'By CRC32 (librdkafka)', none: 'All' }
 const budgets = { 1: '1 MiB', 16: '16 MiB', 256: '256 MiB', 1024: '1 GiB', 16384: '16 GiB' }
 const counts = ['10', '50', '200']
-const formats = { auto: 'Detect automatically', text: 'Text', hex: 'Hex' }
+const formats = {
+  auto: 'Detect automatically',
+  text: 'Text',
+  hex: 'Hex',
+  Long: 'Long (Java)',
+  Integer: 'Integer (Java)',
+  Short: 'Short (Java)',
+  Double: 'Double (Java)',
+  Float: 'Float (Java)',
+  UUID: 'UUID',
+  MessagePack: 'MessagePack',
+  CBOR: 'CBOR'
+}
 
 /** Holds the text that the user is typing, and resets it when the URL changes. */
 function useDraft(text: string, kind = ''): Signal<string> {
@@ -73,7 +85,7 @@ export function Controls({ topic, view }: { readonly topic: TopicSummary; readon
         </div>
       </div>
       <div class="toolbar">
-        <SearchField label="Filter" placeholder="Filter: text, field.path = value, /pattern/" {...bound(search)} />
+        <SearchField label="Filter" placeholder="text, status = failed and total > 100, /pattern/" {...bound(search)} />
         <Select hideLabel label="Where to search" options={scopes} {...field('scope')} />
         <Button submit>Search</Button>
         <Button

@@ -3,6 +3,8 @@ import { Text, visible } from '../../ui/index.ts'
 
 const isStructured = ({ format }: Datum): boolean => format !== 'text' && format !== 'hex'
 
+export const formatLabel = ({ format, isGuess }: Datum): string => (isGuess ? `${format} (guess)` : format)
+
 /** Null and empty values have their own styles, so that they cannot be confused with literal text. */
 export function DatumText({ datum, keepLines = false }: { readonly datum: Datum; readonly keepLines?: boolean }) {
   const { format, text, isCut } = datum
@@ -26,13 +28,16 @@ function withNames(json: string) {
     .map((part) => (/^".*":$/.test(part) ? <span class="json-name">{part}</span> : part))
 }
 
-export function DatumLine({ datum }: { readonly datum: Datum }) {
+/** Set `labelsGuess` if no other column shows the format. */
+export function DatumLine({ datum, labelsGuess = false }: { readonly datum: Datum; readonly labelsGuess?: boolean }) {
+  // For a guess, the note says why the bytes are not schema data. Only the opened record shows that note.
+  const note = datum.isGuess ? labelsGuess && formatLabel(datum) : datum.note
   return (
     <>
       <div class="datum-line">
         <DatumText datum={datum} />
       </div>
-      {datum.note !== undefined && <Text small value={datum.note} />}
+      {note && <Text small value={note} />}
     </>
   )
 }

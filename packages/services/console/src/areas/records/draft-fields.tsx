@@ -39,10 +39,12 @@ export function DatumFields(props: DatumProps & { readonly rows: number; readonl
 }
 
 function textField({ draft, onChange }: Omit<DatumProps, 'name'>) {
+  // A text area reports every line break as a line feed.
+  const lineBreak = draft.text.includes('\r\n') && !/(?<!\r)\n/.test(draft.text) ? '\r\n' : '\n'
   return {
     value: draft.isNull ? '' : draft.text,
     placeholder: draft.isNull ? 'null' : 'empty',
-    onChange: (text: string) => onChange({ ...draft, text, isNull: false })
+    onChange: (text: string) => onChange({ ...draft, text: text.replaceAll('\n', lineBreak), isNull: false })
   }
 }
 

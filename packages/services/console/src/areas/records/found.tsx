@@ -9,10 +9,13 @@ import {
   Meter,
   plural,
   roughCountText,
+  Sentence,
   setQuery,
   Time
 } from '../../ui/index.ts'
+import { FilterNotes } from './filter-notes.tsx'
 import { Notes, RecordTable } from './record-table.tsx'
+import { SaveButton } from './save-records.tsx'
 import { Search, type SearchState } from './search.ts'
 import { changeView, type Question } from './view.ts'
 
@@ -21,6 +24,8 @@ interface Props {
   readonly question: Question
   /** Undefined while the range is being computed. */
   readonly range: string | undefined
+  /** True if the range lacks records, because a leader did not respond or a transaction is open. */
+  readonly hasGaps: boolean
 }
 
 const pauses: Partial<Record<NonNullable<SearchState['stop']>, string>> = {
@@ -31,7 +36,7 @@ const pauses: Partial<Record<NonNullable<SearchState['stop']>, string>> = {
   busy: 'paused because two other searches are running on this broker'
 }
 
-export function Found({ topic, question, range }: Props) {
+export function Found({ topic, question, range, hasGaps }: Props) {
   const identity = JSON.stringify([question, range])
   const search = useMemo(() => new Search(topic.name, question, range ?? ''), [identity])
   useLayoutEffect(() => {
@@ -49,11 +54,17 @@ export function Found({ topic, question, range }: Props) {
     <div class="stack results" ref={top} tabIndex={-1}>
       <div class="row result-bar">
         <Progress state={state} order={question.order} />
+        {rows.length > 0 && (
+          <SaveButton topic={topic.name} question={question} range={range ?? ''} rows={rows} hasGaps={hasGaps} />
+        )}
         <Button small {...nextStep(search)} />
       </div>
+      <FilterNotes {...state} />
       <Notes notes={state.notes} error={state.error} />
       {rows.length > 0 && <RecordTable key={identity} topic={topic} rows={rows} />}
-      {rows.length === 0 && state.error === undefined && <Nothing state={state} question={question} />}
+      {rows.length === 0 && state.error === undefined && (
+        <Nothing state={state} question={question} hasGaps={hasGaps} />
+      )}
       {stop === 'full' && (
         <div class="more">
           <Button onClick={turnPage}>{question.order === 'newest' ? 'Older' : 'Newer'} records</Button>
@@ -65,9 +76,10 @@ export function Found({ topic, question, range }: Props) {
 
 /** The same button is used for every step, so that it keeps the focus. */
 function nextStep(search: Search): ButtonProps {
-  const { stop } = search.state.value
+  const { stop, error } = search.state.value
   if (stop === undefined) return { icon: 'pause', children: 'Stop', onClick: () => search.stop() }
-  if (stop in pauses) return { kind: 'primary', icon: 'play', children: 'Continue', onClick: () => search.resume() }
+  if (stop in pauses && error?.status !== 400)
+    return { kind: 'primary', icon: 'play', children: 'Continue', onClick: () => search.resume() }
   return { icon: 'refresh', children: 'Refresh', onClick: () => changeView() }
 }
 
@@ -75,7 +87,7 @@ const amountText = (count: bigint): string => (count < 100_000n ? countText(coun
 
 function Progress({ state, order }: { readonly state: SearchState; readonly order: string }) {
   const { rows, passed, left, reachedMs, stop } = state
-  const pause = stop && pauses[stop]
+  const pause = stop && state.error?.status !== 400 && pauses[stop]
   return (
     <p class="muted" role="status" aria-busy={stop === undefined}>
       <strong>{plural(rows.length, 'record')}</strong>
@@ -91,8 +103,8 @@ function Progress({ state, order }: { readonly state: SearchState; readonly orde
   )
 }
 
-function Nothing({ state, question }: { readonly state: SearchState; readonly question: Question }) {
-  const { stop, passed, left } = state
+function Nothing({ state, question, hasGaps }: Pick<Props, 'question' | 'hasGaps'> & { readonly state: SearchState }) {
+  const { stop, passed, left, filter, coverage } = state
   if (stop === undefined && passed === 0n) return <Loading />
   if (stop !== 'end') {
     return (
@@ -103,13 +115,28 @@ function Nothing({ state, question }: { readonly state: SearchState; readonly qu
       </Empty>
     )
   }
+  if (hasGaps || coverage.skipped + coverage.undecoded > 0)
+    return (
+      <Empty title="Nothing found in the records that could be read">
+        Some records could not be read or decoded. The notes above give the reason.
+      </Empty>
+    )
+  if (filter?.problem !== undefined)
+    return <Empty title="The filter was not understood">No record contains the filter as literal text either.</Empty>
   if ('hash' in question && question.hash !== null)
     return (
       <Empty title="No matching records">
         The producer of this key may use a different hash function. Try all partitions.
       </Empty>
     )
-  if ('key' in question || question.search !== null)
-    return <Empty title="No matching records">The search has read the whole range.</Empty>
+  if ('key' in question || question.search !== null) {
+    const absent = filter?.fields.filter((field) => !coverage.fields.includes(field)) ?? []
+    const hints = absent.map((field) => ` No record has a field \`${field}\`.`)
+    return (
+      <Empty title="No matching records">
+        <Sentence value={`The search has read the whole range.${hints.join('')}`} />
+      </Empty>
+    )
+  }
   return <Empty title="No records in this range">They were deleted, compacted or aborted.</Empty>
 }

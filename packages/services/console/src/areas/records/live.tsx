@@ -1,12 +1,13 @@
-import type { TopicSummary } from '@gregor/console-api/responses'
+import { addCoverage, noCoverage, type TopicSummary } from '@gregor/console-api/responses'
 import { signal, type Signal, useSignal } from '@preact/signals'
 import { useLayoutEffect, useMemo } from 'preact/hooks'
 import { after, type ApiError, asApiError, Button, Empty, isVisible, plural, Status } from '../../ui/index.ts'
+import { FilterNotes, type SearchFacts } from './filter-notes.tsx'
 import { type Line, Notes, RecordTable } from './record-table.tsx'
 import { eventsOf, isTransient, RETRY_MS } from './stream.ts'
 import type { Question } from './view.ts'
 
-interface TailState {
+interface TailState extends SearchFacts {
   readonly lines: readonly Line[]
   readonly notes: readonly string[]
   readonly seen: number
@@ -19,7 +20,7 @@ const LINES_MAX = 1000
 /** When a tab is paused or hidden, it closes its connection. It later resumes from the same position. */
 export function Live({ topic, question }: { readonly topic: TopicSummary; readonly question: Question }) {
   const identity = JSON.stringify(question)
-  const state = useMemo(() => signal<TailState>({ lines: [], notes: [], seen: 0 }), [identity])
+  const state = useMemo(() => signal<TailState>({ lines: [], notes: [], seen: 0, coverage: noCoverage() }), [identity])
   const isPaused = useSignal(false)
   const isOn = !isPaused.value && isVisible.value
   useLayoutEffect(() => {
@@ -39,6 +40,7 @@ export function Live({ topic, question }: { readonly topic: TopicSummary; readon
           {isOn ? 'Pause' : 'Resume'}
         </Button>
       </div>
+      <FilterNotes {...state.value} />
       <Notes notes={notes} error={error} />
       {lines.length === 0 ? (
         <Empty title="Waiting for records">New records appear here as they are written.</Empty>
@@ -60,11 +62,13 @@ function Connection({ state: { error, lastEventId } }: { readonly state: TailSta
 
 async function follow(topic: string, question: Question, state: Signal<TailState>, abort: AbortSignal): Promise<void> {
   const body = { ...question, lastEventId: state.peek().lastEventId }
+  const before = state.peek().coverage
   try {
     for await (const { id, data } of eventsOf('tail', topic, body, abort)) {
-      const { rows, skipped, notes } = data
+      const { rows, skipped, notes, filter } = data
+      const coverage = addCoverage(before, data.coverage)
       const lines = [...rows, ...(skipped === null ? [] : [skipped]), ...state.peek().lines].slice(0, LINES_MAX)
-      state.value = { lines, notes, seen: state.peek().seen + rows.length, lastEventId: id }
+      state.value = { lines, notes, filter, coverage, seen: state.peek().seen + rows.length, lastEventId: id }
     }
   } catch (thrown) {
     if (abort.aborted) return

@@ -1,4 +1,4 @@
-import type { Datum, OpenedRecord, RecordPlace, TopicSummary } from '@gregor/console-api/responses'
+import type { Datum, DatumDraft, OpenedRecord, RecordPlace, TopicSummary } from '@gregor/console-api/responses'
 import {
   apiUrl,
   CopyButton,
@@ -15,7 +15,7 @@ import {
   withQuery,
   zoneText
 } from '../../ui/index.ts'
-import { DatumText } from './datum.tsx'
+import { DatumText, formatLabel } from './datum.tsx'
 import { currentView, formatsOf } from './view.ts'
 import { WriteRecord } from './write-record.tsx'
 
@@ -29,9 +29,9 @@ export function RecordDetail({ topic, place }: { readonly topic: TopicSummary; r
     <Loaded resource={resource}>
       {(record) => (
         <div class="record">
-          <Part name="Value" datum={record.value} href={bytesUrl({ part: 'value' })} />
+          <Part name="Value" datum={record.value} draft={record.draft?.value} href={bytesUrl({ part: 'value' })} />
           <div class="stack">
-            <Part name="Key" datum={record.key} href={bytesUrl({ part: 'key' })} />
+            <Part name="Key" datum={record.key} draft={record.draft?.key} href={bytesUrl({ part: 'key' })} />
             {record.headerCount > 0 && <Headers record={record} bytesUrl={bytesUrl} />}
             <p>
               <strong>Time</strong>{' '}
@@ -47,9 +47,20 @@ export function RecordDetail({ topic, place }: { readonly topic: TopicSummary; r
   )
 }
 
-function Part({ name, datum, href }: { readonly name: string; readonly datum: Datum; readonly href: string }) {
+interface PartProps {
+  readonly name: string
+  readonly datum: Datum
+  readonly draft: DatumDraft | undefined
+  readonly href: string
+}
+
+function Part({ name, datum, draft, href }: PartProps) {
   const { format, schemaId, bytes, note, isCut, text } = datum
-  const facts = [format, schemaId !== undefined && `schema ${schemaId}`, sizeText(bytes), note].filter(Boolean)
+  const facts = [formatLabel(datum), schemaId !== undefined && `schema ${schemaId}`, sizeText(bytes), note].filter(
+    Boolean
+  )
+  // JSON is indented for display, but is copied with its own whitespace.
+  const copied = format === 'JSON' ? draft?.text : text
   return (
     <div class="field">
       <div class="row record-part">
@@ -57,7 +68,7 @@ function Part({ name, datum, href }: { readonly name: string; readonly datum: Da
         {format !== 'null' && <Text small value={facts.join(' · ')} />}
         {bytes > 0 && (
           <span class="push nowrap">
-            {!isCut && <CopyButton text={text} />}
+            {!isCut && copied !== undefined && <CopyButton text={copied} />}
             <Download name={name.toLowerCase()} href={href} />
           </span>
         )}
@@ -93,7 +104,7 @@ function Headers({ record, bytesUrl }: { readonly record: OpenedRecord; readonly
               <Text mono value={key} />:{' '}
             </span>
             <DatumText keepLines datum={value} />
-            {value.format === 'hex' && <small> hex</small>}
+            {(value.format === 'hex' || value.isGuess) && <small> {formatLabel(value)}</small>}
             {value.isCut && <Download name={`header ${index + 1}`} href={bytesUrl({ part: 'header', index })} />}
           </div>
         ))}
@@ -115,7 +126,11 @@ function Actions({ topic, record }: { readonly topic: string; readonly record: O
     <div class="row">
       <DialogButton
         small
-        off={draft === null ? 'The record is too large for the form. Select it and use Resend instead' : undefined}
+        off={
+          draft === null
+            ? 'The record is too large for the form, or has a binary header name. Select it and use Resend instead'
+            : undefined
+        }
         dialog={draft && <WriteRecord topic={topic} draft={draft} />}
       >
         Copy to form

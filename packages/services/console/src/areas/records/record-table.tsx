@@ -18,7 +18,7 @@ import {
   timeZone,
   withQuery
 } from '../../ui/index.ts'
-import { DatumLine } from './datum.tsx'
+import { DatumLine, formatLabel } from './datum.tsx'
 import { RecordDetail } from './record-detail.tsx'
 import { Resend } from './resend.tsx'
 
@@ -43,7 +43,7 @@ const ofRecord = (cell: (row: RecordRow) => ComponentChildren) => (line: Line) =
 const contentColumns: readonly Column<Line>[] = [
   { title: 'Partition', kind: 'narrow', cell: ofRecord(({ partition }) => String(partition)) },
   { title: 'Offset', kind: 'narrow', cell: ofRecord(({ offset }) => offset) },
-  { title: 'Key', cell: ofRecord(({ key }) => <DatumLine datum={key} />) },
+  { title: 'Key', cell: ofRecord(({ key }) => <DatumLine labelsGuess datum={key} />) },
   {
     title: 'Value',
     kind: 'wide',
@@ -52,7 +52,7 @@ const contentColumns: readonly Column<Line>[] = [
   {
     title: 'Format',
     kind: 'narrow',
-    cell: ofRecord(({ value }) => value.format !== 'null' && <Badge>{value.format}</Badge>)
+    cell: ofRecord(({ value }) => value.format !== 'null' && <Badge>{formatLabel(value)}</Badge>)
   }
 ]
 
@@ -95,7 +95,7 @@ export function RecordTable({ topic, rows, onTouch }: Props) {
   return (
     <div class="stack records" onClick={openByClick}>
       <Table label="Records" columns={columns} rows={rows} rowKey={idOf} detail={detail} pageSize={rows.length} />
-      <Selection topic={topic.name} rows={rows.filter(isRecord)} selected={selected} />
+      <Selection topic={topic} rows={rows.filter(isRecord)} selected={selected} />
     </div>
   )
 }
@@ -116,7 +116,11 @@ function SkippedLink({ skipped: { count, range } }: { readonly skipped: Skipped 
   )
 }
 
-function Selection(props: { readonly topic: string; readonly rows: readonly RecordRow[]; readonly selected: Marks }) {
+function Selection(props: {
+  readonly topic: TopicSummary
+  readonly rows: readonly RecordRow[]
+  readonly selected: Marks
+}) {
   const { topic, rows, selected } = props
   const chosen = rows.filter((row) => selected.value.has(idOf(row)))
   const select = (places: readonly RecordPlace[]): void => void (selected.value = new Set(places.map(idOf)))

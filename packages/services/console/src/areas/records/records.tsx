@@ -16,7 +16,7 @@ interface Props {
 const prompts: Readonly<Record<string, string>> = {
   time: timeExamples,
   offset: 'Type an offset. Each partition has its own offsets.',
-  key: "Type a key. The key's hash determines the partition, so only that partition is read."
+  key: "Type a key. The key's hash determines the partition, so the other partitions are not read."
 }
 
 export function Records({ topic }: Pick<Props, 'topic'>) {
@@ -63,7 +63,7 @@ function Ranged({ topic, view }: Props) {
       {isVoid ? (
         <Loaded resource={jump}>{() => notes.length === 0 && <NoRecords topic={topic} view={view} />}</Loaded>
       ) : (
-        <Found topic={topic} question={question} range={range} />
+        <Found topic={topic} question={question} range={range} hasGaps={notes.length > 0} />
       )}
     </>
   )
@@ -78,6 +78,7 @@ function NoRecords({ topic, view }: Props) {
     )
   if (needsPlace(view)) return <Empty title={`No records at or after this ${view.from}`} />
   if (view.partition !== '') return <Empty title={`Partition ${view.partition} has no records`} />
+  if (topic.mirror !== null) return <Empty title="No records yet">Records appear here when the link copies them.</Empty>
   return (
     <Empty title="No records yet">
       <p>To write a record, use the button above or a shell. New records appear here automatically.</p>

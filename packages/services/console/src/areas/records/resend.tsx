@@ -1,11 +1,11 @@
-import type { RecordPlace, ResentRecords } from '@gregor/console-api/responses'
+import type { RecordPlace, ResentRecords, TopicSummary } from '@gregor/console-api/responses'
 import { useState } from 'preact/hooks'
 import { ActDialog, api, Checkbox, notify, path, plural } from '../../ui/index.ts'
 import { resendCommand } from './commands.ts'
-import { TopicField } from './topic-field.tsx'
+import { PartitionWarning, TopicField } from './topic-field.tsx'
 
 interface Props {
-  readonly topic: string
+  readonly topic: TopicSummary
   readonly records: readonly RecordPlace[]
   /** Called with the records that were not written, so that a retry can resend just those. */
   readonly onLeft: (records: readonly RecordPlace[]) => void
@@ -14,9 +14,9 @@ interface Props {
 /** Common suffixes of dead-letter topics. */
 const deadLetters = /[._-](?:dl[qt]|dead[._-]?letters?)$/i
 
-export function Resend({ topic, records: rows, onLeft }: Props) {
+export function Resend({ topic: { name: topic }, records: rows, onLeft }: Props) {
   const [to, setTo] = useState(topic.replace(deadLetters, ''))
-  const [keepsPartition, setKeepsPartition] = useState(false)
+  const [keepsPartition, setKeepsPartition] = useState(true)
   const records = rows.map(({ partition, offset }) => ({ partition, offset }))
   async function resend(): Promise<void> {
     const { written, failure, left } = await api.post<ResentRecords>(path`topics/${topic}/records/resend`, {
@@ -46,6 +46,7 @@ export function Resend({ topic, records: rows, onLeft }: Props) {
         value={keepsPartition}
         onChange={setKeepsPartition}
       />
+      {keepsPartition && <PartitionWarning from={topic} to={to} />}
     </ActDialog>
   )
 }

@@ -1,10 +1,13 @@
-import type { ScanProgress, ScanStop } from '@gregor/console-api/responses'
+import { addCoverage, noCoverage, type ScanProgress, type ScanStop } from '@gregor/console-api/responses'
 import { signal, type Signal } from '@preact/signals'
 import { after, type ApiError, asApiError } from '../../ui/index.ts'
 import { eventsOf, isTransient, RETRY_MS } from './stream.ts'
 import type { Question } from './view.ts'
 
-export interface SearchState extends Pick<ScanProgress, 'rows' | 'notes' | 'rest' | 'reachedMs'> {
+export interface SearchState extends Pick<
+  ScanProgress,
+  'rows' | 'notes' | 'rest' | 'reachedMs' | 'filter' | 'coverage'
+> {
   readonly passed: bigint
   readonly left: bigint
   /** Undefined while the search is running. */
@@ -24,7 +27,15 @@ export class Search {
   constructor(topic: string, question: Question, range: string) {
     this.#topic = topic
     this.#question = question
-    this.state = signal({ rows: [], notes: [], rest: range, reachedMs: null, passed: 0n, left: 0n })
+    this.state = signal({
+      rows: [],
+      notes: [],
+      rest: range,
+      reachedMs: null,
+      passed: 0n,
+      left: 0n,
+      coverage: noCoverage()
+    })
   }
 
   resume(): void {
@@ -57,6 +68,7 @@ export class Search {
         ...data,
         rows: [...rows, ...data.rows],
         notes: [...new Set([...notes, ...data.notes])].slice(-NOTES_MAX),
+        coverage: addCoverage(before.coverage, data.coverage),
         passed: before.passed + BigInt(data.passed),
         left: BigInt(data.left)
       }

@@ -1,9 +1,10 @@
-import type { ScanProgress, TailProgress } from '@gregor/console-api/responses'
+import type { SaveProgress, ScanProgress, TailProgress } from '@gregor/console-api/responses'
 import { api, ApiError, path } from '../../ui/index.ts'
 import { EventParser } from './event-parser.ts'
 
 interface Streams {
   readonly scan: ScanProgress
+  readonly save: SaveProgress
   readonly tail: TailProgress
 }
 

@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks'
 import { ActDialog, api, apiUrl, notify, nowMs, path, TextField, timeZone, zoneText } from '../../ui/index.ts'
 import { writeCommand } from './commands.ts'
 import { DatumFields, emptyDatum, HeaderFields } from './draft-fields.tsx'
-import { TopicField } from './topic-field.tsx'
+import { PartitionWarning, TopicField } from './topic-field.tsx'
 import { parseTypedTime, timeExamples } from './typed-time.ts'
 import { changeView, currentView } from './view.ts'
 
@@ -14,7 +14,10 @@ export function WriteRecord({ topic, draft = blank }: { readonly topic: string; 
   const [value, setValue] = useState(draft.value)
   const [headers, setHeaders] = useState(draft.headers)
   const [to, setTo] = useState(topic)
-  const [partition, setPartition] = useState('')
+  const [typedPartition, setPartition] = useState<string>()
+  // A copy stays in its partition, unless it gets another key, which may belong to another partition.
+  const hasSameKey = key.text === draft.key.text && key.isNull === draft.key.isNull
+  const partition = typedPartition ?? (hasSameKey ? String(draft.partition ?? '') : '')
   const [time, setTime] = useState('')
   const timestamp = parseTypedTime(time, timeZone.value, nowMs())
   const isTimeWrong = time !== '' && timestamp === undefined
@@ -54,6 +57,7 @@ export function WriteRecord({ topic, draft = blank }: { readonly topic: string; 
           onChange={setTime}
         />
       </div>
+      {typedPartition === undefined && partition !== '' && <PartitionWarning from={topic} to={to} />}
     </ActDialog>
   )
 }

@@ -14,12 +14,16 @@ import {
   TextField
 } from '../../ui/index.ts'
 import { PartitionSelect } from './partition-select.tsx'
+import { AffectedGroups } from './topic-groups.tsx'
 
 interface Props {
   readonly topic: TopicSummary
 }
 
-export function DeleteTopic({ topic: { name, undeleteMs }, facts }: Props & { readonly facts: ComponentChildren }) {
+export function DeleteTopic({
+  topic: { name, undeleteMs, mirror },
+  facts
+}: Props & { readonly facts: ComponentChildren }) {
   async function remove(): Promise<void> {
     // Do not use `api.delete`, because it would make this page reload the deleted topic.
     await api.open('DELETE', path`/admin/v1/topics/${name}`)
@@ -43,7 +47,14 @@ export function DeleteTopic({ topic: { name, undeleteMs }, facts }: Props & { re
       ) : (
         <Callout tone="warn">The topic, its records and the committed offsets for it are deleted permanently.</Callout>
       )}
+      {mirror && (
+        <Callout>
+          Only the mirror is deleted. While link {mirror.link} runs and the source has this topic, the link copies the
+          topic again from the start.
+        </Callout>
+      )}
       {facts}
+      <AffectedGroups topic={name} />
     </ActDialog>
   )
 }

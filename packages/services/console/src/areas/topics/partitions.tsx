@@ -18,6 +18,7 @@ import {
 } from '../../ui/index.ts'
 import { AddPartitions, DeleteRecords } from './change-topic.tsx'
 import { Health, healthRank, Size } from './figures.tsx'
+import { whyMirrored } from './mirror.tsx'
 import { Why } from './why.tsx'
 
 export function Partitions({ topic }: { readonly topic: TopicSummary }) {
@@ -52,10 +53,14 @@ function Toolbar(props: { readonly topic: TopicSummary; readonly partitions: rea
         {countText(inSync)} of {plural(partitions.length, 'partition')} in sync
       </span>
       <div class="actions push">
-        <DialogButton denied={topic.denied.delete} off={off} dialog={<DeleteRecords {...props} />}>
+        <DialogButton
+          denied={topic.denied.delete}
+          off={whyMirrored(topic) ?? off}
+          dialog={<DeleteRecords {...props} />}
+        >
           Delete records
         </DialogButton>
-        <DialogButton denied={topic.denied.grow} dialog={<AddPartitions topic={topic} />}>
+        <DialogButton denied={topic.denied.grow} off={whyMirrored(topic)} dialog={<AddPartitions topic={topic} />}>
           Add partitions
         </DialogButton>
       </div>

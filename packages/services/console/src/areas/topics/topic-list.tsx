@@ -1,11 +1,9 @@
 import type { TopicFigures, TopicFiguresList, TopicList, TopicRow } from '@gregor/console-api/responses'
 import { useMemo } from 'preact/hooks'
 import {
-  Badge,
   Callout,
   Checkbox,
   type Column,
-  Count,
   countText,
   DialogButton,
   Empty,
@@ -22,8 +20,10 @@ import {
   TextLink,
   useResource
 } from '../../ui/index.ts'
+import { Lag } from '../groups/words.tsx'
 import { CreateTopic, FirstTopic } from './create-topic.tsx'
 import { Health, healthRank, LastWrite, Rate, Readers, Size } from './figures.tsx'
+import { TopicBadges } from './mirror.tsx'
 
 /** With this many partitions or more, the leaders are polled less often. */
 const MANY_PARTITIONS = 1000
@@ -106,14 +106,25 @@ function columnsOf(list: TopicFiguresList | undefined): Column<TopicRow>[] {
       sortBy: (topic) => of(topic)?.groups?.[0]?.group,
       cell: (topic) => <Readers figures={of(topic)} max={1} />
     },
-    { title: 'Worst lag', kind: 'number', sortBy: lagOf, cell: (topic) => <Count value={lagOf(topic)} /> }
+    {
+      title: 'Worst lag',
+      kind: 'number',
+      sortBy: lagOf,
+      cell: (topic) => <WorstLag groups={of(topic)?.groups ?? []} />
+    }
   ]
 }
 
-function Name({ topic: { name, isInternal } }: { readonly topic: TopicRow }) {
+function WorstLag({ groups }: { readonly groups: NonNullable<TopicFigures['groups']> }) {
+  const [{ lag, bound } = { lag: null, bound: 'exact' as const }] = groups
+  const isUnknown = lag === '0' && groups.some((group) => group.bound === 'unknown')
+  return <Lag lag={lag} bound={isUnknown ? 'unknown' : bound} />
+}
+
+function Name({ topic }: { readonly topic: TopicRow }) {
   return (
     <>
-      <TextLink href={path`#/topics/${name}`} value={name} /> {isInternal && <Badge>internal</Badge>}
+      <TextLink href={path`#/topics/${topic.name}`} value={topic.name} /> <TopicBadges topic={topic} />
     </>
   )
 }

@@ -1,7 +1,6 @@
 import type { TopicFiguresList, TopicSummary, TopicTier } from '@gregor/console-api/responses'
 import type { ComponentChildren } from 'preact'
 import {
-  Badge,
   DialogButton,
   durationText,
   Facts,
@@ -17,6 +16,7 @@ import {
 import { WriteRecord } from '../records/write-record.tsx'
 import { DeleteTopic } from './change-topic.tsx'
 import { Health, LastWrite, Rate, Readers, Size } from './figures.tsx'
+import { MirrorNote, TopicBadges, whyNoWrites } from './mirror.tsx'
 
 interface Props {
   readonly name: string
@@ -34,26 +34,28 @@ export function TopicPage({ name, children }: Props) {
   const facts = {
     ...(isTiered ? { 'On brokers': size, ...tierFacts(tier) } : { Size: size }),
     'Records/s': <Rate figures={figures} />,
-    'Last write': <LastWrite figures={figures} />,
-    'Read by': <Readers figures={figures} max={3} />
+    'Last write': <LastWrite figures={figures} />
   }
+  const readers = { 'Read by': <Readers figures={figures} max={3} /> }
   const tabs = [
     { label: 'Records', href: path`#/topics/${name}` },
     { label: 'Partitions', href: path`#/topics/${name}/partitions` },
+    { label: 'Groups', href: path`#/topics/${name}/groups` },
     { label: 'Configs', href: path`#/topics/${name}/configs` }
   ]
   return (
     <Page
       title={name}
       parent={{ label: 'Topics', href: '#/topics' }}
-      badges={topic?.isInternal && <Badge>internal</Badge>}
+      badges={topic && <TopicBadges topic={topic} />}
       summary={topic && summaryOf(topic)}
       actions={topic && <Actions topic={topic} facts={<Facts list facts={facts} />} />}
     >
       <Loaded resource={resource}>
         {(loaded) => (
           <>
-            <Facts facts={{ State: <Health health={loaded.health} />, ...facts }} />
+            <Facts facts={{ State: <Health health={loaded.health} />, ...facts, ...readers }} />
+            <MirrorNote topic={loaded} />
             {tier?.troubles.map((trouble, index) => (
               <Message key={index} tone="warn" value={trouble} />
             ))}
@@ -79,7 +81,13 @@ function Actions({ topic, facts }: { readonly topic: TopicSummary; readonly fact
       <DialogButton denied={topic.denied.delete} dialog={<DeleteTopic topic={topic} facts={facts} />}>
         Delete topic
       </DialogButton>
-      <DialogButton kind="primary" icon="plus" denied={topic.denied.write} dialog={<WriteRecord topic={topic.name} />}>
+      <DialogButton
+        kind="primary"
+        icon="plus"
+        denied={topic.denied.write}
+        off={whyNoWrites(topic)}
+        dialog={<WriteRecord topic={topic.name} />}
+      >
         Write record
       </DialogButton>
     </>

@@ -1,0 +1,68 @@
+const escapes = /(?:\\u[\da-fA-F]{4}|\\["\\/bfnrt]){1,1000}/g
+const nonAscii = /[^\0-\x7f]/
+/** JSON that is stored in a JSON string has its escapes escaped again. */
+const ESCAPE_LEVELS_MAX = 3
+
+/** Replaces JSON's escape sequences in any text. Other backslashes are kept. */
+export const unescapeJson = (text: string): string =>
+  text.includes('\\') ? text.replaceAll(escapes, (run) => JSON.parse(`"${run}"`) as string) : text
+
+/** The letters for which `toLowerCase` does not give the same result as their other case does. */
+const caseVariants: Readonly<Record<string, string>> = { ß: 'ss', ς: 'σ', ı: 'i', 'i\u0307': 'i' }
+
+/** Returns the form in which texts are compared. It ignores case and the differences between NFC and NFD. */
+export function fold(text: string): string {
+  const lower = text.toLowerCase()
+  return nonAscii.test(lower) ? lower.normalize().replaceAll(/[ßςı]|i\u0307/g, (found) => caseVariants[found]!) : lower
+}
+
+/** Tests the text as it is stored, and then with each level of JSON escapes removed. */
+export function fitsUnescaped(stored: string, fits: (text: string) => boolean): boolean {
+  for (let text = stored, level = 0; !fits(text); level++) {
+    const unescaped = unescapeJson(text)
+    if (level === ESCAPE_LEVELS_MAX || unescaped.length === text.length) return false
+    text = unescaped
+  }
+  return true
+}
+
+/** Returns the folded spellings of typed text, which may have been pasted with escapes or typed with curly quotes. */
+export function spellingsOf(typed: string): string[] {
+  const straight = typed.replaceAll(/[“”„]/g, '"').replaceAll(/[‘’]/g, "'").replaceAll('\u00a0', ' ')
+  return [...new Set([typed, unescapeJson(typed), straight, typed.replaceAll("'", '’')].map(fold))]
+}
+
+/** Returns a test for whether a text contains the typed text, regardless of case, normalization and JSON escapes. */
+export function containsText(typed: string): (text: string) => boolean {
+  const tests = spellingsOf(typed).map(spellingTest)
+  return tests.length === 1 ? tests[0]! : (text) => tests.some((test) => test(text))
+}
+
+/** Unescaping and normalizing are slow, so a text must first contain the longest ASCII part of `wanted`. */
+function spellingTest(wanted: string): (text: string) => boolean {
+  const anchor = wanted.split(/[^ -~]/).reduce((longest, part) => (part.length > longest.length ? part : longest))
+  // These lowercase characters become ASCII letters in `fold`.
+  const variants = [...(anchor.includes('s') ? ['ß'] : []), ...(anchor.includes('i') ? ['ı', '\u0307'] : [])]
+  const hasEscape = escapeTest(anchor + anchor.toUpperCase() + (variants.length > 0 ? 'ßẞıİ\u0307' : ''))
+  const clues = [anchor, ...variants]
+  const fits = (form: string): boolean => fold(form).includes(wanted)
+  return (text) => {
+    const lower = text.toLowerCase()
+    return (clues.some((clue) => lower.includes(clue)) || hasEscape(lower)) && fitsUnescaped(text, fits)
+  }
+}
+
+/** Returns a test for whether lowercase text has a JSON escape for any of the characters. */
+function escapeTest(characters: string): (text: string) => boolean {
+  const codes = new Set(Array.from(characters, (character) => character.charCodeAt(0).toString(16).padStart(4, '0')))
+  const short = /["\\/]/.test(characters) ? String.raw`|["\\/]` : ''
+  const escape = new RegExp(String.raw`\\(?:u(?:${[...codes].join('|')})${short})`, 'y')
+  return (text) => {
+    // `indexOf` finds the backslashes several times faster than the regular expression would.
+    for (let at = text.indexOf('\\'); at >= 0; at = text.indexOf('\\', at + 1)) {
+      escape.lastIndex = at
+      if (escape.test(text)) return true
+    }
+    return false
+  }
+}

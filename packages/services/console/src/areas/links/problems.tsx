@@ -1,0 +1,70 @@
+import type { LinkRow } from '@gregor/console-api/responses'
+import { Callout, countText, Message, Sentence, Table, Time } from '../../ui/index.ts'
+import { NameLinks } from '../groups/name-links.tsx'
+
+type Problem = LinkRow['problems'][number] & { readonly atMs?: number; readonly partition?: number | null }
+
+/** Each topic can have its own problem, so a longer list is shown as a table with pages. */
+const SHOWN_MAX = 5
+
+export function Problems({ link: { problems, incidents, missingUsers, localGroups } }: { readonly link: LinkRow }) {
+  const all: readonly Problem[] = [
+    // Problems of the whole link come first.
+    ...problems.toSorted((a, b) => Math.sign(a.topics.length) - Math.sign(b.topics.length)),
+    ...incidents.toReversed().map((incident) => ({ ...incident, topics: [incident.topic] }))
+  ]
+  const rows = all.map((problem, index) => ({ index, content: <Description {...problem} /> }))
+  return (
+    <>
+      {rows.length > SHOWN_MAX ? (
+        <Table
+          label="Problems"
+          columns={[{ title: 'Problems and incidents', kind: 'wide', cell: ({ content }) => content }]}
+          rows={rows}
+          rowKey={({ index }) => index}
+          pageSize={SHOWN_MAX}
+        />
+      ) : (
+        rows.map(({ index, content }) => (
+          <Callout key={index} tone="warn">
+            {content}
+          </Callout>
+        ))
+      )}
+      <Names
+        names={missingUsers}
+        text="These users of the source have no password here. Create them with `gregor users add` before clients move"
+      />
+      <Names
+        names={localGroups}
+        text="The offsets of these groups are not copied, because they have had members here"
+      />
+    </>
+  )
+}
+
+function Description({ message, nextStep, topics, atMs, partition }: Problem) {
+  const isListed = topics.length > 1 && message.includes(topics[0]!)
+  return (
+    <>
+      <p>
+        <strong>
+          <Sentence value={message.replace(/\.?$/, '.')} />
+        </strong>{' '}
+        <Sentence value={nextStep} />
+      </p>
+      {topics.length > 0 && !isListed && <NameLinks area="topics" names={topics} />}
+      {atMs !== undefined && (
+        <span>
+          {partition != null && ` · partition ${partition}`} · <Time ms={atMs} />
+        </span>
+      )}
+    </>
+  )
+}
+
+function Names({ names, text }: { readonly names: readonly string[]; readonly text: string }) {
+  if (names.length === 0) return null
+  const more = names.length > SHOWN_MAX ? ` and ${countText(names.length - SHOWN_MAX)} more` : ''
+  return <Message tone="info" value={`${text}: ${names.slice(0, SHOWN_MAX).join(', ')}${more}.`} />
+}
