@@ -11,7 +11,8 @@ import { bundleConsole } from './bundle/console.mjs'
 import { groups } from './bundle/groups.mjs'
 import { licenses } from './bundle/licenses.mjs'
 import { libraries } from './bundle/libraries.mjs'
-import { shrinkLibraries } from './bundle/shrink-libraries.mjs'
+import { minifyChunks } from './bundle/minify-chunks.mjs'
+import { omitUnusedModules } from './bundle/unused-modules.mjs'
 
 const require = createRequire(import.meta.url)
 const { isBundleFresh } = require('../packages/apps/server/bin/fresh-bundle.cjs')
@@ -27,8 +28,6 @@ const compiled = (path) => join(root, 'packages', path)
 const beside = Object.keys(require('../package.json').dependencies)
 /** These modules are needed only by grpc-js features that Gregor does not use. */
 const unused = ['@grpc/proto-loader']
-/** node-forge loads all its modules, but the following ones are not needed for reading key stores. */
-const unusedOfForge = /\/node-forge\/lib\/(?:aesCipherSuites|ed25519|kem|log|pkcs7|ssh|tls)\.js$/
 
 await merge({
   cli: compiled('apps/server/dist/cli.js'),
@@ -72,15 +71,19 @@ async function merge(input) {
     cwd: root,
     input,
     platform: 'node',
+    // The source maps already name the file of each module.
+    experimental: { attachDebugInfo: 'none' },
     // Without this option, a constant that two files share, such as the version, would get its own chunk.
     optimization: { inlineConst: { mode: 'all' } },
     // The packages' modules have no side effects, so unused ones can be dropped.
     treeshake: { moduleSideEffects: [{ test: /\/packages\/[^/]+\/[^/]+\/dist\//, sideEffects: false }] },
     plugins: [
       { name: 'what-stays-outside', resolveId: outside },
-      { name: 'what-stays-empty', load: (id) => (unusedOfForge.test(id) ? '' : null) },
+      omitUnusedModules,
       licenses('licenses.txt'),
-      shrinkLibraries({ except: ['broker', 'cli', 'host'] }),
+      minifyChunks({
+        traceable: ['basics', 'broker', 'cli', 'core', 'host', 'index', 'node', 'test-cluster', 'testing']
+      }),
       { name: 'maps-of-the-compiler', load: withMap }
     ]
   })
@@ -89,14 +92,13 @@ async function merge(input) {
     format: 'cjs',
     strict: true,
     sourcemap: true,
+    // The staging directory is one level deeper than dist.
+    sourcemapPathTransform: (path) => path.slice('../'.length),
     // Strip comments from the bundle. The license texts are collected in licenses.txt instead.
     comments: false,
-    // Mangling variable names reduces the compressed size by one seventh. Line breaks are kept for readable stack
-    // traces.
-    minify: { mangle: { keepNames: true }, compress: false, codegen: { removeWhitespace: false } },
-    // V8 keeps each file's source in memory. A single non-Latin-1 character makes V8 use two bytes for every character
-    // in the file.
-    charset: 'ascii',
+    // The minifyChunks plugins do the minifying.
+    minify: false,
+    minifyInternalExports: true,
     entryFileNames: '[name].cjs',
     chunkFileNames: '[name].cjs',
     codeSplitting: { groups }

@@ -6,7 +6,7 @@ function compiled(...beginnings) {
 const core = compiled(
   '(?:base|config|protocol|log)/',
   'tls/(?!jks|pkcs12)',
-  'metadata/(?:acls|balance/copy-bytes)',
+  'metadata/(?:acls|balance/copy-bytes|features|links)',
   'migrate/(?:marker|io/(?:start|markers|gregor-directory|scan-file))',
   'kafka-api/network/log-limiter',
   'server/config',
@@ -27,8 +27,8 @@ export const groups = [
   { name: 'core', test: new RegExp(`${core.source}|protobufjs/minimal`) },
   // The code of the supervisor process, which starts brokers but is not a broker itself.
   { name: 'host', test: compiled('server/(?:host|server-command)') },
-  // The Parquet library is excluded, so that only the export command loads it.
-  { name: 'operator', test: compiled('(?:cli|client|admin)/(?!program/|index|commands/export/)') },
+  // The Parquet, CSV and schema libraries are excluded, so that only the commands that need them load them.
+  { name: 'operator', test: compiled('(?:cli|client|admin)/(?!program/|index|commands/(?:export|csv|schemas)/)') },
   // The code of a node, excluding gRPC, LevelDB and Prometheus. In-process test clusters need only this chunk, so they
   // load in half the time.
   {

@@ -11,7 +11,12 @@ export function licenses(fileName) {
           .flatMap((chunk) => chunk.moduleIds ?? [])
           .flatMap((id) => /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+/.exec(id) ?? [])
       )
-      const texts = [...directories].map(licenseOf).sort()
+      // Identical texts are placed next to each other, where they compress well.
+      const body = (text) => text.slice(text.indexOf('\n'))
+      const texts = [...directories]
+        .map(licenseOf)
+        .sort()
+        .sort((a, b) => body(a).localeCompare(body(b), 'en'))
       const source = `This package contains code of the packages below, under their licenses.\n\n${texts.join('\n')}`
       this.emitFile({ type: 'asset', fileName, source })
     }

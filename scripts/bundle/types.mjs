@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import { rolldown } from 'rolldown'
 import { dts } from 'rolldown-plugin-dts'
 import { brokerKeys, defaultConfigText, describeAllowed } from '../../packages/shared/config/dist/index.js'
@@ -6,7 +7,7 @@ import { brokerKeys, defaultConfigText, describeAllowed } from '../../packages/s
 export async function mergeTypes({ input, ...output }) {
   const bundle = await rolldown({
     input,
-    plugins: [describedSettings, dts({ dtsInput: true, tsconfig: false })],
+    plugins: [describedSettings, hiddenConstructor, dts({ dtsInput: true, tsconfig: false })],
     checks: { bundlerTimings: false }
   })
   await bundle.write({ format: 'es', chunkFileNames: '[name].d.cts', ...output })
@@ -17,6 +18,15 @@ export async function mergeTypes({ input, ...output }) {
 const describedSettings = {
   name: 'described-settings',
   load: (id) => (id.endsWith('/embed/broker-settings.d.ts') ? settingsType(Object.values(brokerKeys)) : null)
+}
+
+/** TestCluster is exported only as a type. The parameters of its constructor would pull in most internal types. */
+const hiddenConstructor = {
+  name: 'hidden-constructor',
+  load: (id) =>
+    id.endsWith('/testing/dist/cluster.d.ts')
+      ? readFileSync(id, 'utf8').replace(/constructor\(options: \{.*?\n {4}\}\);/s, 'private constructor();')
+      : null
 }
 
 const types = {

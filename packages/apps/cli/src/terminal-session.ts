@@ -1,4 +1,5 @@
 import type { Session } from '@gregor/admin'
+import type { InputForm } from './commands/produce/input-lines.ts'
 
 export interface TerminalSession extends Session {
   /** Writes bytes to standard output. Resolves when the stream can accept more data or the command is stopped. */
@@ -7,8 +8,10 @@ export interface TerminalSession extends Session {
   readonly progress: (done: number, total?: number) => void
   /** Shows the status of work that is running in the cluster. In a terminal, each line replaces the previous one. */
   readonly status: (line: string) => void
+  /** The bytes of a file, or of standard input. */
+  readonly input: (file?: string) => AsyncIterable<Buffer>
   /** The lines of standard input, grouped as they arrive. Throws if a line is longer than `bytesMax`. */
-  readonly lines: (bytesMax: number) => AsyncIterable<readonly Buffer[]>
+  readonly lines: (bytesMax: number, form: InputForm) => AsyncIterable<readonly Buffer[]>
   /** Prompts for a password without echoing it, or reads it from a pipe. Resolves with '' if none is given. */
   readonly secret: (prompt: string) => Promise<string>
   readonly terminal: boolean

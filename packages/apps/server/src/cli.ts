@@ -9,7 +9,8 @@ const USAGE_EXIT_CODE = 2
 /** Runs the `gregor` command with `argv` (as in process.argv) and sets the exit code. Commands are loaded lazily. */
 export async function main(argv: readonly string[]): Promise<void> {
   try {
-    const program = gregorProgram()
+    // A broker starts sooner if the operator commands are not defined.
+    const program = argv[2] === 'server' ? brokerCommands() : gregorProgram()
     await addCommandsFor(program, argv.slice(2))
     await program.parseAsync([...argv])
   } catch (error) {
@@ -19,6 +20,13 @@ export async function main(argv: readonly string[]): Promise<void> {
 }
 
 export function gregorProgram(): Command {
+  const program = brokerCommands()
+  addMigrate(program, async (options) => (await import('./migrate-command.ts')).runMigrate(options))
+  addOperatorCommands(program)
+  return program
+}
+
+function brokerCommands(): Command {
   const program = new Command('gregor')
     .description("A distributed log that speaks Apache Kafka's protocol.")
     .version(version)
@@ -66,8 +74,6 @@ export function gregorProgram(): Command {
       const { runRecoverQuorum } = await import('./recover/command.ts')
       process.exitCode = await runRecoverQuorum(file, options)
     })
-  addMigrate(program, async (options) => (await import('./migrate-command.ts')).runMigrate(options))
-  addOperatorCommands(program)
   return program
 }
 

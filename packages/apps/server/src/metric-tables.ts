@@ -2,6 +2,7 @@ import { brokerMetrics } from '@gregor/kafka-api'
 import { controllerMetrics } from '@gregor/controller'
 import { groupCoordinatorMetrics, shareCoordinatorMetrics, transactionCoordinatorMetrics } from '@gregor/coordinator'
 import { httpMetrics } from '@gregor/http/metrics'
+import { linkMetrics } from '@gregor/link/metric-table'
 import { logMetrics } from '@gregor/log'
 import { replicationMetrics } from '@gregor/replication'
 import { rpcMetrics } from '@gregor/rpc'
@@ -15,6 +16,7 @@ export const metricTables = [
   controllerMetrics,
   groupCoordinatorMetrics,
   httpMetrics,
+  linkMetrics,
   logMetrics,
   processMetrics,
   replicationMetrics,

@@ -1,7 +1,8 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { createReadStream } from 'node:fs'
+import { closeSync, createReadStream } from 'node:fs'
 import { access, constants, stat } from 'node:fs/promises'
+import type { Socket } from 'node:net'
 import { delimiter, join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { asError } from '@gregor/base'
@@ -9,6 +10,7 @@ import { CommandError } from '../errors.ts'
 import { isJobVariable } from '../commands/queue/job-variables.ts'
 import type { Ending, JobInput, Program } from '../commands/queue/program.ts'
 import { JobGuard } from './job-guard.ts'
+import { followStderr, StderrPipes } from './job-stderr.ts'
 import { lastTasks } from './run.ts'
 
 /** The time between SIGTERM and SIGKILL. */
@@ -26,22 +28,29 @@ export async function openProgram(
   const inherited = Object.fromEntries(Object.entries(process.env).filter(([key]) => !isJobVariable(key)))
   // On Windows, child processes are killed when their parent exits.
   const guard = hasGroups ? new JobGuard(warnOfOrphans) : undefined
-  const start = ({ variables }: JobInput): ChildProcess =>
+  const pipes = new StderrPipes()
+  const start = ({ variables }: JobInput, stderr: number | 'pipe'): ChildProcess =>
     spawn(name, args, {
       env: { ...inherited, ...variables },
-      stdio: ['pipe', keepsOutputFree ? process.stderr : 'inherit', 'inherit'],
+      stdio: ['pipe', keepsOutputFree ? process.stderr : 'inherit', stderr],
       detached: hasGroups
     })
   return {
     name,
     async run(job) {
+      const pipe = pipes.open()
+      let endOfStderr = pipe && followStderr(pipe.reader, process.stderr)
+      let ending: Ending
       try {
-        const child = start(job)
+        const child = start(job, pipe?.writer ?? 'pipe')
         guard?.watch(child)
-        return await follow(child, job)
+        if (child.stderr) endOfStderr = followStderr(child.stderr as Socket, process.stderr)
+        ending = await follow(child, job)
       } catch (error) {
-        return { kind: 'not-started', why: asError(error).message }
+        ending = { kind: 'not-started', why: asError(error).message }
       }
+      if (pipe !== undefined) closeSync(pipe.writer)
+      return { ...ending, stderr: (await endOfStderr?.()) ?? '' }
     }
   }
 }

@@ -1,10 +1,11 @@
 import { existsSync } from 'node:fs'
 import { readFile, writeFile } from 'node:fs/promises'
-import { asError, parseAddress } from '@gregor/base'
+import { addressText, asError, parseAddress } from '@gregor/base'
 import type { Session } from '@gregor/admin'
 import { Cluster, dialWith, InvalidInputError, parseBootstrap } from '@gregor/client'
 import { dialAdvice } from './advice.ts'
 import { CommandError } from '../errors.ts'
+import { migrateByLink } from '../commands/migrate-live/by-link.ts'
 import { clientAddress } from '../commands/migrate-live/kafka-address.ts'
 import { migrateLive } from '../commands/migrate-live/mirror.ts'
 import { type ClusterOptions, securityOf } from './run.ts'
@@ -17,14 +18,18 @@ export interface LiveOptions extends ClusterOptions {
   readonly fromConfig?: string
   readonly output: string
   readonly dryRun?: true
+  /** The name of the link. Without it, the command sets up MirrorMaker. */
+  readonly link?: string
+  readonly linkClient?: string
 }
 
-export async function runMigrateLive({ cluster: gregor, pause }: Session, options: LiveOptions): Promise<Report> {
+export async function runMigrateLive(session: Session, options: LiveOptions): Promise<Report> {
+  const { cluster: gregor, pause } = session
   const { from, fromConfig, commandConfig, output } = options
   const isAddress = from.split(',').every((part) => parseAddress(part.trim()) !== undefined)
   const bootstrap = isAddress ? from : clientAddress(from, await textOf(from))
   const client = await textOf(fromConfig)
-  const security = await securityOf(fromConfig)
+  const security = await securityOf(fromConfig, '--from-config')
   const advice = { ...dialAdvice, tls: 'use --from-config to set up TLS' }
   const kafka = new Cluster({
     bootstrap: parseBootstrap(bootstrap, '--from'),
@@ -33,6 +38,11 @@ export async function runMigrateLive({ cluster: gregor, pause }: Session, option
       'is Kafka running? Specify one of its brokers with --from HOST:PORT, and TLS or login settings with --from-config'
   })
   try {
+    if (options.link !== undefined) {
+      const addresses = kafka.options.bootstrap.map(addressText)
+      const link = { name: options.link, client: options.linkClient, dryRun: options.dryRun === true }
+      return await migrateByLink(session, kafka, { ...link, bootstrap: addresses })
+    }
     return await migrateLive(
       { kafka, gregor, pause },
       {

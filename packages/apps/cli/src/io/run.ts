@@ -1,12 +1,13 @@
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
+import { createReadStream } from 'node:fs'
 import { setTimeout as wait } from 'node:timers/promises'
 import { asError } from '@gregor/base'
 import { adminIn } from '@gregor/admin'
-import { Cluster, dialWith, linesOf, parseBootstrap } from '@gregor/client'
-import { ExitCode, exitCodeOf, isExpected } from '../errors.ts'
+import { type ClientSecurity, Cluster, dialWith, parseBootstrap, readClientFile } from '@gregor/client'
+import { inputLines } from '../commands/produce/input-lines.ts'
+import { CommandError, ExitCode, exitCodeOf, isExpected } from '../errors.ts'
 import { bootstrapAdvice, dialAdvice } from './advice.ts'
-import type { ClientSecurity } from './command-config.ts'
 import { meterFits, ProgressMeter } from './progress-meter.ts'
 import { readSecret } from './read-secret.ts'
 import { StatusLine } from './status-line.ts'
@@ -33,13 +34,17 @@ export async function runOnCluster(
     const meter = meterFits() ? new ProgressMeter(process.stderr, () => performance.now()) : undefined
     const statusLine = new StatusLine(process.stderr, () => performance.now())
     const security = await securityOf(options.commandConfig)
-    const dialing = { timeoutMs: options.timeout * 1000, advice: dialAdvice, ...security }
+    const dialing = { timeoutMs: Math.round(options.timeout * 1000), advice: dialAdvice, ...security }
     const cluster = new Cluster({
       bootstrap: parseBootstrap(options.bootstrap, '--bootstrap'),
       dial: dialWith(dialing),
       advice: bootstrapAdvice
     })
     let input: typeof process.stdin | undefined
+    const remark = (line: string): void => {
+      meter?.clear()
+      console.error(line)
+    }
     try {
       return await command({
         cluster,
@@ -48,15 +53,13 @@ export async function runOnCluster(
         newId: () => randomBytes(16).toString('base64url'),
         stopping,
         print: (bytes) => print(bytes, stopping),
-        remark: (line) => {
-          meter?.clear()
-          console.error(line)
-        },
+        remark,
         progress: (done, total) => meter?.show(done, total),
         status: (line) => statusLine.show(line),
         http: async (server, request) => (await import('./admin-http.ts')).adminHttp(dialing, server, request),
         adminAddress: adminIn(options),
-        lines: (bytesMax) => linesOf((input = process.stdin), bytesMax),
+        input: (file) => (file === undefined ? (input = process.stdin) : chunksOf(file)),
+        lines: (bytesMax, form) => inputLines((input = process.stdin), { ...form, bytesMax, remark }),
         secret: (prompt) => readSecret(prompt, stopping),
         terminal: process.stdout.isTTY
       })
@@ -70,9 +73,16 @@ export async function runOnCluster(
   })
 }
 
-/** Loads the TLS code lazily, because most commands do not need it. */
-export async function securityOf(file: string | undefined): Promise<ClientSecurity> {
-  return file === undefined ? {} : (await import('./command-config.ts')).readCommandConfig(file)
+async function* chunksOf(file: string): AsyncGenerator<Buffer> {
+  try {
+    yield* createReadStream(file)
+  } catch (cause) {
+    throw new CommandError(`cannot read ${file}: ${asError(cause).message}`, { cause })
+  }
+}
+
+export async function securityOf(file: string | undefined, option = '--command-config'): Promise<ClientSecurity> {
+  return file === undefined ? {} : readClientFile(file, option)
 }
 
 export async function run(options: { json?: boolean }, command: () => Promise<Report | void>): Promise<ExitCode> {

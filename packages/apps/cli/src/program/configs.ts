@@ -1,5 +1,5 @@
 import { Argument, type Command } from 'commander'
-import { clusterAction, clusterCommand, collectPair, family } from './shared.ts'
+import { clusterAction, clusterCommand, collectConfig, family } from './shared.ts'
 
 const kindArgument = (): Argument => new Argument('<kind>').choices(['topic', 'broker', 'group'])
 const nameArgument = (): Argument =>
@@ -16,7 +16,10 @@ export function addConfigs(program: Command): void {
     .addArgument(kindArgument())
     .addArgument(nameArgument())
     .addArgument(
-      new Argument('<key=value...>').argParser<Record<string, string>>((text, before) => collectPair(text, before))
+      new Argument(
+        '<key=value...>',
+        'durations and sizes may have a unit, as in retention.ms=7d or retention.bytes=10GiB'
+      ).argParser<Record<string, string>>((text, before) => collectConfig(text, before))
     )
     .action(clusterAction(async () => (await import('../commands/configs.ts')).set))
   clusterCommand(configs, 'unset', 'remove configs, so that their defaults apply')

@@ -1,16 +1,30 @@
-import { type Command, Option } from 'commander'
-import { clusterAction, clusterCommand, wholeNumber } from './shared.ts'
+import { type Command, InvalidArgumentError, Option } from 'commander'
+import { parseSpan } from '@gregor/base/format'
+import { adminOption, clusterAction, clusterCommand, wholeNumber } from './shared.ts'
 
 export function addConsume(program: Command): void {
   clusterCommand(
     program,
     'consume',
-    'print the records of a topic up to its current end; with --json, print one JSON document per line'
+    'print the records of topics up to their current end; with --json, print one JSON document per line'
   )
-    .argument('<topic>')
+    .argument('<topic...>')
     .option(
       '--from <where>',
-      'where to start: beginning, end, an offset (17 or offset:17), or a time (ISO 8601; UTC if no zone is given). A --group resumes from its committed offsets. Default: beginning, or end with --follow'
+      'where to start: beginning, end, an offset (17 or offset:17), the last records of each partition (-10), an age (-1h), or a time (ISO 8601; UTC if no zone is given). A --group resumes from its committed offsets. Default: beginning, or end with --follow'
+    )
+    .addOption(
+      new Option('--to <where>', 'where to stop (exclusive): an offset, an age, a time or end; default: end').conflicts(
+        'follow'
+      )
+    )
+    .addOption(
+      new Option(
+        '--last <records|duration>',
+        'only the newest records of all partitions together (10), or the records of the most recent period (1h)'
+      )
+        .argParser(countOrSpan)
+        .conflicts(['from', 'group'])
     )
     .option('-p, --partition <number>', 'only this partition', wholeNumber({ max: 2 ** 31 - 1 }))
     .option(
@@ -31,5 +45,13 @@ export function addConsume(program: Command): void {
       '--format <template>',
       'what to print for each record: %t topic, %p partition, %o offset, %T time, %k key, %v value, %h headers, \\t \\n'
     )
+    .option('-d, --decode', 'print keys and values that have a schema (Avro, Protobuf or JSON Schema) as JSON')
+    .addOption(adminOption())
     .action(clusterAction(async () => (await import('../commands/consume/consume.ts')).consume))
+}
+
+function countOrSpan(text: string): number | string {
+  if (/^\d+$/.test(text)) return wholeNumber({ min: 1 })(text)
+  if (parseSpan(text) !== undefined) return text
+  throw new InvalidArgumentError('Expected a number of records, as in 10, or a duration, as in 30min or 1h.')
 }

@@ -14,9 +14,9 @@ export function addExport(program: Command): void {
     .option('-o, --out <directory>', 'the output directory; default: a directory named after the topic')
     .option(
       '--from <where>',
-      'where to start: an offset (17 or offset:17), or a time (ISO 8601; UTC if no zone is given); default: beginning'
+      'where to start: an offset (17 or offset:17), an age (-1h), or a time (ISO 8601; UTC if no zone is given); default: beginning'
     )
-    .option('--to <where>', 'where to stop (exclusive): an offset or a time; default: end')
+    .option('--to <where>', 'where to stop (exclusive): an offset, an age or a time; default: end')
     .option('-p, --partition <number>', 'only this partition', wholeNumber({ max: 2 ** 31 - 1 }))
     .option('--uncommitted', 'include the records of open and aborted transactions')
     .action((topic: string, options: ClusterOptions & ExportOptions & { readonly out?: string }) =>

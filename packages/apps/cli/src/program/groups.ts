@@ -28,6 +28,14 @@ export function addGroups(program: Command): void {
   clusterCommand(groups, 'delete', 'delete groups that have no members, together with their offsets')
     .argument('<group...>')
     .action(clusterAction(async () => (await import('../commands/groups/delete.ts')).deleteAll))
+  clusterCommand(groups, 'delete-offsets', "delete a group's offsets in topics that it no longer subscribes to")
+    .argument('<group>')
+    .requiredOption(
+      '-t, --topic <topic[:0,1,..]>',
+      'a topic, or some of its partitions; may be given several times',
+      collect
+    )
+    .action(clusterAction(async () => (await import('../commands/groups/delete-offsets.ts')).deleteOffsetsOf))
   clusterCommand(
     groups,
     'reset-offsets',

@@ -8,13 +8,16 @@ import { addConsume } from './consume.ts'
 import { addExport } from './export.ts'
 import { addGeneratedCommands } from './generated.ts'
 import { addGroups } from './groups.ts'
+import { addLink } from './link.ts'
 import { addLog } from './log.ts'
 import { addProduce } from './produce.ts'
 import { addQueue } from './queue.ts'
 import { addQuorum } from './quorum.ts'
 import { addRestore } from './restore.ts'
+import { addSchemas } from './schemas.ts'
 import { family } from './shared.ts'
 import { addTopics } from './topics.ts'
+import { addTransactions } from './transactions.ts'
 import { addUsers } from './users.ts'
 import { addWhy } from './why.ts'
 import { addDoctor } from './doctor.ts'
@@ -32,15 +35,17 @@ export function addOperatorCommands(program: Command): void {
   addProduce(program)
   addConsume(program)
   addExport(program)
+  addSchemas(program)
   addQueue(program)
   addWhy(program)
   addDoctor(program)
   addRestore(program)
+  addLink(program)
   // These command groups contain only generated commands. They are declared here so that `gregor --help` does not have
   // to load the operations table.
   family(program, 'tier', 'show the state of tiered storage')
   family(program, 'reassignments', 'start and cancel the reassignment of a partition')
-  family(program, 'transactions', 'list and abort open transactions')
+  addTransactions(program)
   addLog(program)
   addCompletion(program)
 }

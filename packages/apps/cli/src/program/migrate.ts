@@ -1,8 +1,17 @@
-import type { Command } from 'commander'
+import { type Command, Option } from 'commander'
 import type { LiveOptions } from '../io/migrate-live.ts'
-import { clusterCommand, onCluster } from './shared.ts'
+import { adminOption, clusterCommand, onCluster } from './shared.ts'
 
-const onlyLive = new Set(['bootstrap', 'timeout', 'commandConfig', 'fromConfig', 'output'])
+const onlyLive = new Set([
+  'bootstrap',
+  'timeout',
+  'commandConfig',
+  'fromConfig',
+  'output',
+  'link',
+  'linkClient',
+  'admin'
+])
 
 /** `takeOver` implements the command when `--live` is not given. It is passed in because it depends on broker code. */
 export function addMigrate(
@@ -15,10 +24,24 @@ export function addMigrate(
       "a Kafka node's server.properties; with --live, this can also be a broker's host:port"
     )
     .option('--dry-run', 'run all checks and report the result without changing anything; works while Kafka is running')
-    .option('--live', 'set up MirrorMaker 2 from Kafka to the --bootstrap cluster, or show the mirroring progress')
+    .option(
+      '--live',
+      'copy a running Kafka cluster to the --bootstrap cluster, or show the progress; uses MirrorMaker 2 unless --link is given'
+    )
+    .addOption(
+      new Option('--link [name]', 'with --live: use a link, which keeps all offsets and lets producers move one by one')
+        .preset('kafka')
+        .conflicts('output')
+    )
+    .option(
+      '--link-client <name>',
+      "with --link: the entry of the brokers' gregor.link.clients that has Kafka's TLS and SASL settings"
+    )
+    .addOption(adminOption())
     .option('--from-config <file>', 'with --live: like --command-config, but for the Kafka cluster')
     .option('--output <file>', "with --live: MirrorMaker's config file, which is never overwritten", 'mm2.properties')
     .action(async (options: LiveOptions & { readonly live?: true }, command: Command) => {
+      if (options.linkClient !== undefined && options.link === undefined) command.error('--link-client needs --link')
       if (options.live === true)
         return onCluster(options, async (session) =>
           (await import('../io/migrate-live.ts')).runMigrateLive(session, options)

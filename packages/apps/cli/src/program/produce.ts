@@ -1,19 +1,56 @@
-import { type Command, Option } from 'commander'
-import { clusterAction, clusterCommand, collectHeader, unescaped, wholeNumber } from './shared.ts'
+import { type Command, InvalidArgumentError, Option } from 'commander'
+import { adminOption, clusterAction, clusterCommand, collect, collectHeader, unescaped, wholeNumber } from './shared.ts'
 
 export function addProduce(program: Command): void {
-  const command = clusterCommand(program, 'produce', 'read standard input and write one record per line to a topic')
-  withRecordOptions(command.argument('<topic>'))
+  const command = clusterCommand(
+    program,
+    'produce',
+    'read standard input and write one record per line or CSV row to a topic'
+  )
+  withRecordOptions(command.argument('<topic>'), { csv: true })
     .addOption(
       new Option('-a, --acks <acks>', 'the replicas that must acknowledge a record')
         .choices(['all', '1', '0'])
         .default('all')
     )
     .addOption(compressionOption())
+    .option(
+      '--schema <latest|id|subject>',
+      'encode each value, given as JSON or as a CSV row, with this schema; latest = the latest version of TOPIC-value'
+    )
+    .option(
+      '--key-schema <latest|id|subject>',
+      'encode each key with this schema; latest = the latest version of TOPIC-key'
+    )
+    .option('--message <name>', 'the Protobuf message of the values; default: the first one in the schema')
+    .addOption(adminOption())
+    .option('--key-column <name>', 'CSV: use this column as the key')
+    .option(
+      '--separator <character>',
+      'CSV: the character between cells (\\t = tab); by default, it is detected',
+      separator
+    )
+    .option(
+      '--header-line <number>',
+      'CSV: the line with the column names; all rows below it are data; by default, it is detected',
+      wholeNumber({ min: 1 })
+    )
+    .addOption(
+      new Option('--columns <name,..>', 'CSV: the column names, for input that has no header')
+        .argParser((text) => text.split(',').map((name) => name.trim()))
+        .conflicts('headerLine')
+    )
+    .option('--ignore-column <name>', 'CSV: omit this column; may be given several times', collect)
+    .addOption(
+      new Option(
+        '--decimal-mark <mark>',
+        'CSV with a schema: the mark before the decimals; by default, it is detected'
+      ).choices(['point', 'comma'])
+    )
     .action(clusterAction(async () => (await import('../commands/produce/produce.ts')).produce))
 }
 
-export function withRecordOptions(command: Command): Command {
+export function withRecordOptions(command: Command, { csv = false } = {}): Command {
   return command
     .option(
       '-k, --key-separator <text>',
@@ -28,10 +65,33 @@ export function withRecordOptions(command: Command): Command {
       wholeNumber({ max: 2 ** 31 - 1 })
     )
     .addOption(
-      new Option('--lines <form>', 'format of the lines; json = {"key", "value", "headers", "partition", "timestamp"}')
-        .choices(['text', 'json'])
+      new Option(
+        '--lines <form>',
+        `format of the lines; json = {"key", "value", "headers", "partition", "timestamp"}${csv ? '; csv = each row becomes a JSON object' : ''}`
+      )
+        .choices(['text', 'json', ...(csv ? ['csv'] : [])])
         .default('text')
     )
+    .option('--skip-empty-lines', 'do not write a record for a text line that is empty or has only spaces')
+    .option(
+      '--encoding <name>',
+      'convert the input from this encoding, such as windows-1252, to UTF-8; a byte-order mark takes precedence',
+      encodingName
+    )
+}
+
+function encodingName(text: string): string {
+  try {
+    return new TextDecoder(text.replace(/^ansi$/i, 'windows-1252')).encoding
+  } catch {
+    throw new InvalidArgumentError('Expected the name of an encoding, such as windows-1252, utf-16le or shift_jis.')
+  }
+}
+
+function separator(text: string): string {
+  const character = text === 'tab' ? '\t' : unescaped(text)
+  if (/^[^"\r\n]$/u.test(character)) return character
+  throw new InvalidArgumentError('Expected one character other than a quote.')
 }
 
 export const compressionOption = (): Option =>

@@ -41,7 +41,7 @@ function addSetup(queue: Command): void {
     .option('-p, --partitions <count>', 'the number of partitions for a new topic', partitionCount)
     .option('-r, --replication-factor <count>', 'number of replicas of a new topic', replicaCount)
     .option('--tries <count>', 'maximum number of delivery attempts for a job', wholeNumber({ min: 1 }))
-    .option('--lock <time>', 'how long a job stays locked if its worker stops responding, as in 30s', shortSpan)
+    .option('--lock <time>', 'how long a job stays locked if its worker stops responding, as in 30s or 12h', shortSpan)
     .option('--backoff <time>', 'backoff before the second attempt', shortSpan)
     .option('--backoff-max <time>', 'maximum backoff between attempts', shortSpan)
     .addOption(
@@ -110,7 +110,7 @@ function addWork(queue: Command): void {
 }
 
 function addDeadLetters(queue: Command): void {
-  clusterCommand(queue, 'dead', 'list the dead letters of a queue, with the reason why each job failed')
+  clusterCommand(queue, 'dead', 'list the dead letters of a queue, with the reason and the error of each job')
     .addArgument(queueName())
     .option('--all', 'include dead letters that were already resent')
     .option(
@@ -122,6 +122,7 @@ function addDeadLetters(queue: Command): void {
     .action(clusterAction(async () => (await import('../commands/queue/dead.ts')).listDead))
   clusterCommand(queue, 'redrive', 'show the dead letters that would be resent, and resend them with --execute')
     .addArgument(queueName())
+    .argument('[record...]', 'resend only these jobs, named as in `gregor queue dead`, such as mail-0@17')
     .option('-n, --count <count>', 'resend at most this many', wholeNumber({ min: 1 }))
     .option('--execute', 'resend the dead letters')
     .action(clusterAction(async () => (await import('../commands/queue/redrive.ts')).redrive))

@@ -1,5 +1,5 @@
 import { type Command, type CommandOptions, InvalidArgumentError, Option } from 'commander'
-import { duration, parseSpan, spanWords } from '@gregor/base/format'
+import { duration, parseConfigAmount, parseSpan, sentence, spanWords } from '@gregor/base/format'
 import type { ClusterOptions } from '../io/run.ts'
 import type { TerminalSession } from '../terminal-session.ts'
 import type { Report } from '../report.ts'
@@ -15,9 +15,9 @@ export function clusterCommand(parent: Command, name: string, description: strin
     .addOption(new Option('--bootstrap-server <host:port,..>', "Kafka's name for --bootstrap").hideHelp())
     .on('option:bootstrap-server', (brokers: string) => command.setOptionValueWithSource('bootstrap', brokers, 'cli'))
     .addOption(
-      new Option('--timeout <seconds>', 'timeout for the connection and for each response')
+      new Option('--timeout <seconds>', 'timeout for the connection and for each response; also 30s or 2min')
         .default(10)
-        .argParser(wholeNumber({ min: 1, max: 3600 }))
+        .argParser(timeoutSeconds)
     )
     .addOption(
       new Option(
@@ -29,7 +29,9 @@ export function clusterCommand(parent: Command, name: string, description: strin
 }
 
 export const adminOption = (): Option =>
-  new Option('--admin <host:port>', 'the admin server of a broker; default: the first one that responds')
+  new Option('--admin <host:port>', 'the admin server of a broker; default: the first one that responds').env(
+    'GREGOR_ADMIN'
+  )
 
 /** Adds a group of commands. The group prints its help if no subcommand is given. */
 export const family = (parent: Command, name: string, description: string): Command =>
@@ -77,6 +79,11 @@ export function timeSpan({ minMs = 1, maxMs = Number.MAX_SAFE_INTEGER } = {}): (
   }
 }
 
+const timeoutSeconds = (text: string): number =>
+  /[a-z]$/i.test(text)
+    ? timeSpan({ minMs: 1000, maxMs: 3_600_000 })(text) / 1000
+    : wholeNumber({ min: 1, max: 3600 })(text)
+
 export const collect = (value: string, before: readonly string[] = []): readonly string[] => [...before, value]
 
 type Pair = readonly [key: string, value: string]
@@ -91,6 +98,14 @@ function pairOf(text: string): Pair {
 export function collectPair(text: string, before: Readonly<Record<string, string>> = {}): Record<string, string> {
   const [key, value] = pairOf(text)
   return { ...before, [key]: value }
+}
+
+/** Like `collectPair`, but converts durations and sizes, as in `retention.ms=7d`, to plain numbers. */
+export function collectConfig(text: string, before: Readonly<Record<string, string>> = {}): Record<string, string> {
+  const [key, typed] = pairOf(text)
+  const amount = parseConfigAmount(key, typed)
+  if ('problem' in amount) throw new InvalidArgumentError(sentence(amount.problem))
+  return { ...before, [key]: amount.value }
 }
 
 export const collectHeader = (text: string, before: readonly Pair[] = []): readonly Pair[] => [...before, pairOf(text)]

@@ -4,7 +4,7 @@ import {
   clusterAction,
   clusterCommand,
   collect,
-  collectPair,
+  collectConfig,
   family,
   partitionCount,
   replicaCount,
@@ -19,7 +19,7 @@ export function addTopics(program: Command): void {
   clusterCommand(
     topics,
     'describe',
-    "show each partition's leader, replicas, ISR and ELR; also show the topic's explicit configs and its size in tiered storage"
+    "show each partition's leader, replicas, ISR, ELR, offsets and size; also show the topic's explicit configs and its size in tiered storage"
   )
     .argument('<topic...>')
     .action(clusterAction(async () => (await import('../commands/topics/describe.ts')).describe))
@@ -27,13 +27,21 @@ export function addTopics(program: Command): void {
     .argument('<topic>')
     .option('-p, --partitions <count>', 'number of partitions; default: num.partitions', partitionCount)
     .option('-r, --replication-factor <count>', 'number of replicas; default: default.replication.factor', replicaCount)
-    .option('-c, --config <key=value>', 'set a config; may be given several times', collectPair)
+    .option(
+      '-c, --config <key=value>',
+      'set a config, as in retention.ms=7d or retention.bytes=10GiB; may be given several times',
+      collectConfig
+    )
     .option('--dry-run', 'only check whether the topic could be created')
     .action(clusterAction(async () => (await import('../commands/topics/change.ts')).create))
   clusterCommand(topics, 'alter', 'add partitions, and set or remove configs')
     .argument('<topic>')
     .option('-p, --partitions <count>', 'new number of partitions', partitionCount)
-    .option('-c, --config <key=value>', 'set a config; may be given several times', collectPair)
+    .option(
+      '-c, --config <key=value>',
+      'set a config, as in retention.ms=7d or retention.bytes=10GiB; may be given several times',
+      collectConfig
+    )
     .option('--delete-config <key>', 'remove a config; may be given several times', collect)
     .action(clusterAction(async () => (await import('../commands/topics/change.ts')).alter))
   clusterCommand(topics, 'trim', 'delete the oldest records, or all of them')

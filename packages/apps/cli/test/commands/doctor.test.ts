@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import { evaluate } from '@gregor/admin/health'
-import { facts, withPartition, withVitals } from '../../../../clients/admin/test/health/support.ts'
+import { facts, withBroker, withPartition, withVitals } from '../../../../clients/admin/test/health/support.ts'
 import { checksText } from '../../src/commands/doctor.ts'
 
 const linesFor = (change: Parameters<typeof facts>[0]): string[] =>
@@ -24,7 +24,25 @@ test('problems, warnings and incomplete checks are labelled and counted separate
     'warning  metrics: broker 1 cannot use 1 of its logs',
     '         bring the other replicas back online, so that the broker can replicate from them',
     'unknown  groups: not checked: timed out',
-    '1 warning, 1 incomplete check.',
-    '1 problem found.'
+    '1 problem and 1 warning found, and 1 check is incomplete. Start here: 1 partition has no leader.'
   ])
+})
+
+test('a cause is printed first, with its consequences indented below it', () => {
+  expect(linesFor({ ...withBroker({ fenced: true }), ...withPartition({ leader: 2, isr: [2, 3] }) })).toEqual([
+    expect.stringMatching(/^PROBLEM  brokers: broker 1 is fenced/),
+    expect.stringMatching(/^ {9}if broker 1 is running/),
+    expect.stringMatching(/^PROBLEM {4}as a result, partitions: 1 partition is under-replicated/),
+    expect.stringMatching(/^ {11}run `gregor why t-0`/),
+    '2 problems found. Start here: broker 1 is fenced.'
+  ])
+})
+
+test('the last line does not report a healthy cluster if a check is incomplete or there is a warning', () => {
+  expect(linesFor({ groups: { failure: 'timed out' } }).at(-1)).toBe(
+    'The health of the cluster is partly unknown: 1 check is incomplete.'
+  )
+  expect(linesFor(withVitals({ failedLogs: 1 })).at(-1)).toBe(
+    '1 warning found. Start here: broker 1 cannot use 1 of its logs.'
+  )
 })

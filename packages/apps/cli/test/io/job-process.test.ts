@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, expect, test } from '@jest/globals'
+import { afterAll, expect, jest, test } from '@jest/globals'
 import { openProgram } from '../../src/io/job-process.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'gregor-job-'))
@@ -14,17 +14,39 @@ const shell = async (line: string, input = {}) => (await open('sh', '-c', line))
 test('passes the value unchanged on standard input, and sets the environment variables', async () => {
   const value = Buffer.from([0, 10, 255])
   const variables = { OUT: join(directory, 'value') }
-  expect(await shell('cat >"$OUT"', { value, variables })).toEqual({ kind: 'exit', status: 0 })
+  expect(await shell('cat >"$OUT"', { value, variables })).toEqual({ kind: 'exit', status: 0, stderr: '' })
   expect(readFileSync(variables.OUT)).toEqual(value)
 })
 
 test('reports the exit status of a command that does not read its input', async () => {
-  expect(await shell('exit 65', { value: Buffer.alloc(1 << 20) })).toEqual({ kind: 'exit', status: 65 })
+  expect(await shell('exit 65', { value: Buffer.alloc(1 << 20) })).toEqual({ kind: 'exit', status: 65, stderr: '' })
 })
 
 test('distinguishes between a signal and a timeout', async () => {
-  expect(await shell('kill -KILL $$')).toEqual({ kind: 'signal', signal: 'SIGKILL' })
-  expect(await shell('trap "exit 0" TERM; sleep 30 & wait', { timeLimitMs: 100 })).toEqual({ kind: 'time-limit' })
+  expect(await shell('kill -KILL $$')).toEqual({ kind: 'signal', signal: 'SIGKILL', stderr: '' })
+  expect(await shell('trap "exit 0" TERM; sleep 30 & wait', { timeLimitMs: 100 })).toEqual({
+    kind: 'time-limit',
+    stderr: ''
+  })
+})
+
+test("forwards all of a command's standard error and returns its last 2 KiB", async () => {
+  const write = jest.spyOn(process.stderr, 'write').mockImplementation((_, done: unknown) => {
+    ;(done as () => void)()
+    return true
+  })
+  const value = Buffer.from(`${'€'.repeat(100_000)}\u001B[31mfailed\u001B[0m\n`)
+  const { stderr } = await shell('cat > /dev/stderr; exit 1', { value })
+  const forwarded = Buffer.concat(write.mock.calls.map(([chunk]) => chunk as Buffer))
+  write.mockRestore()
+  expect(stderr).toBe(`…${'€'.repeat(677)}failed\n`)
+  expect(forwarded.equals(value)).toBe(true)
+})
+
+test('does not wait for a background process that keeps standard error open', async () => {
+  const variables = { DIRECTORY: directory }
+  const line = '(while [ -d "$DIRECTORY" ]; do sleep 0.2; done) >/dev/null & exit 1'
+  expect(await shell(line, { variables })).toEqual({ kind: 'exit', status: 1, stderr: '' })
 })
 
 test('checks that the program can be started before it runs any job', async () => {

@@ -22,6 +22,17 @@ export const readInventory = (metadataDir: string): Promise<Inventory | undefine
 export const readResult = (metadataDir: string): Promise<CheckResult | undefined> =>
   readJson(join(metadataDir, CHECK_FILE))
 
+/** Counts the results for the health checks. Returns undefined if the node was not migrated. */
+export async function summarizeCheck(metadataDir: string) {
+  const file = join(metadataDir, CHECK_FILE)
+  // An unreadable file must not hide the broker's other health data. The check then counts as unfinished.
+  const result = await readResult(metadataDir).catch(() => ({ pending: [file], mismatches: [] }))
+  if (result === undefined) return undefined
+  const { pending, mismatches } = result
+  const lostOffsets = mismatches.filter((text) => text.includes('Kafka has the offset of group ')).length
+  return { differences: mismatches.length, lostOffsets, pending: pending.length, file }
+}
+
 export const saveResult = (metadataDir: string, result: CheckResult): Promise<void> =>
   nodeFileSystem.replaceFile(join(metadataDir, CHECK_FILE), `${JSON.stringify(result, undefined, 2)}\n`)
 

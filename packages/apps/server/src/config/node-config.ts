@@ -15,6 +15,7 @@ import {
   type Reject
 } from './config-file.ts'
 import { readHttpListeners } from './http-config.ts'
+import { readLinkClients } from './link-config.ts'
 import {
   type ClientListenerAddress,
   type ListenerAddress,
@@ -48,6 +49,8 @@ export interface NodeConfig {
   /** The client listeners whose security settings apply to HTTP clients. */
   readonly httpListeners: readonly ClientListenerAddress[]
   readonly sasl: SaslConfig
+  /** The paths of the client files that links may use, by name. */
+  readonly linkClients: ReadonlyMap<string, string>
   readonly advertised: readonly Endpoint[]
   readonly logDirs: readonly string[]
   readonly metadataDir: string
@@ -165,6 +168,7 @@ export function toNodeConfig({ problem, ...found }: ConfigFile, sources: Variabl
   const cordonedProblem = cordonedDirsProblem(absoluteDirs(values['cordoned.log.dirs']), logDirs)
   if (cordonedProblem !== undefined) reject('cordoned.log.dirs', cordonedProblem)
   const httpListeners = readHttpListeners(config, clientListeners, reject)
+  const linkClients = readLinkClients(values, reject)
   const securesClients = clientListeners.some(({ securityProtocol }) => securityProtocol !== 'PLAINTEXT')
   const isSecured =
     securesClients || peerListener.securityProtocol !== 'PLAINTEXT' || values['authorizer.class.name'] !== ''
@@ -195,6 +199,7 @@ export function toNodeConfig({ problem, ...found }: ConfigFile, sources: Variabl
     }),
     clientListeners,
     httpListeners,
+    linkClients,
     sasl,
     advertised,
     logDirs,

@@ -1,3 +1,4 @@
+import { hostMetrics } from '../metrics/host-metrics.ts'
 import { type AdminResponse, adminPaths, onlyAdminPaths } from '../node/admin-responses.ts'
 import type { HostedBroker } from './hosted-broker.ts'
 import { mergeMetrics } from './merge-metrics.ts'
@@ -33,19 +34,25 @@ export async function hostResponse(brokers: readonly BrokerResponse[], url: stri
       return readinessOf(responses)
     case '/balance':
     case '/groups/history':
+    case '/groups/starts':
       return bestOf(responses)
   }
 }
 
 type BrokerResponses = readonly (AdminResponse & { readonly id: number })[]
 
-/** A broker that does not respond contributes no series, just as if a scrape of its own port had failed. */
+/** Prometheus's `up` covers only the host, so a series of the host shows whether each broker has responded. */
 function metricsOf(responses: BrokerResponses): AdminResponse {
   const served = responses.filter(({ status }) => status === 200)
   const contentType = served[0]?.contentType
+  const { name, type, help } = hostMetrics.brokerUp
+  const upSeries = responses.map(({ id: node, status }) => ({
+    node,
+    text: `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n${name} ${Number(status === 200)}\n`
+  }))
   return {
     status: 200,
-    text: mergeMetrics(served.map(({ id: node, text }) => ({ node, text }))),
+    text: mergeMetrics([...served.map(({ id: node, text }) => ({ node, text })), ...upSeries]),
     ...(contentType === undefined ? {} : { contentType })
   }
 }

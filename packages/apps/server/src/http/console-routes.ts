@@ -4,6 +4,8 @@ import { groupCoordinatorMetrics } from '@gregor/coordinator'
 import type { Route } from '@gregor/http'
 import { sessionRoutes } from '@gregor/http/server'
 import { logMetrics } from '@gregor/log'
+import { isTieredTopic, lacksBucket } from '@gregor/metadata'
+import { summarizeCheck } from '@gregor/migrate/io/check-files'
 import { replicationMetrics } from '@gregor/replication'
 import { shareMetrics } from '@gregor/share'
 import { tlsMetrics } from '@gregor/tls'
@@ -33,7 +35,8 @@ async function vitalsOf(wiring: Wiring): Promise<Vitals> {
   const recorder = wiring.recorder()
   recorder.watch()
   const { family } = recorder.metrics
-  const dirs = await logs.describeDirs()
+  const [dirs, migration] = await Promise.all([logs.describeDirs(), summarizeCheck(wiring.metadataDir())])
+  const { image } = controller
   return {
     id: nodeId,
     version,
@@ -62,13 +65,19 @@ async function vitalsOf(wiring: Wiring): Promise<Vitals> {
     commitMs: family(controllerMetrics.commitLatencyAverage).value() ?? 0,
     certificateDays: family(tlsMetrics.daysLeft).values(),
     followerLags: family(replicationMetrics.followerLag).values(),
+    roundTrips: family(controllerMetrics.peerRoundTrip)
+      .values()
+      .map(([peer, seconds]) => [Number(peer), Math.round(seconds * 10_000) / 10]),
     stalls: family(shareMetrics.stalled)
       .series()
       .flatMap(([[group = '', topic = '', reason = ''], partitions]) =>
         partitions > 0 ? { group, topic, reason, partitions } : []
       ),
     retentionUsed: family(groupCoordinatorMetrics.retentionUsed).values(),
-    tier: tierVitals(leaderTiers(wiring), tier?.claimProblem),
+    tier: tierVitals(leaderTiers(wiring), tier?.bucketProblem),
+    hasTieredTopics: [...image.topics.values()].some(({ name }) => isTieredTopic(image, name)),
+    brokersWithoutBucket: [...image.brokers.values()].flatMap(({ id, features }) => (lacksBucket(features) ? id : [])),
+    migration,
     history: recorder.lastHour.read()
   }
 }

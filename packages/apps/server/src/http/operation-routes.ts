@@ -48,6 +48,8 @@ function operationRoute(operation: Operation): Route {
     permission: permissionText(permission),
     ...(isReadOnly && { isReadOnly }),
     async handle(request) {
+      // A permission on the cluster does not depend on the input, so a caller without it gets 403 for any input.
+      requirePermission(request.caller, permission, {})
       const input = await inputOf(request, fields)
       requirePermission(request.caller, permission, input)
       return json(await operation.run(request.session, input as never))

@@ -1,7 +1,17 @@
+import { createHash } from 'node:crypto'
 import { extname } from 'node:path'
 import { promisify } from 'node:util'
 import { gunzip } from 'node:zlib'
-import { type HttpResponse, content, type HttpRequest, json, type Route, unknownPath } from '@gregor/http'
+import {
+  type HttpResponse,
+  content,
+  forwardedOf,
+  type HttpRequest,
+  isProxied,
+  json,
+  type Route,
+  unknownPath
+} from '@gregor/http'
 import { readConsoleFile } from './io/console-files.ts'
 
 const types: Readonly<Record<string, string>> = {
@@ -16,13 +26,36 @@ const open = { method: 'GET', permission: 'none', access: 'guests' } as const
 /** The location is relative, so that it works behind a proxy with a path prefix. */
 const toConsole: HttpResponse = { status: 302, headers: { location: 'console/' }, body: '' }
 
+const script = "location.replace(location.origin + location.pathname.replace(/\\/*$/, '/console/') + location.hash)"
+const scriptHash = createHash('sha256').update(script).digest('base64')
+const toConsoleByScript = content(
+  types['.html']!,
+  `<!doctype html><meta name="color-scheme" content="light dark"><title>Gregor</title><link rel="icon" href="data:,"><script>${script}</script><a href="console/">Open the console</a>`,
+  {
+    headers: {
+      'content-security-policy': `default-src 'none'; img-src data:; script-src 'sha256-${scriptHash}'; frame-ancestors 'none'`
+    }
+  }
+)
+
+/**
+ * A proxy forwards both /kafka and /kafka/ as /, but a relative redirect from /kafka would lead outside the prefix. If
+ * the proxy does not report its prefix, only the browser knows the path, so a script makes the redirect.
+ */
+function fromRootToConsole({ headers }: HttpRequest): HttpResponse {
+  const { prefix } = forwardedOf(headers)
+  if (prefix !== '') return { ...toConsole, headers: { location: `${prefix}/console/` } }
+  return isProxied(headers) ? toConsoleByScript : toConsole
+}
+
 export const pageRoutes: readonly Route[] = [
   {
     ...open,
     path: '/',
     doc: 'Redirects browsers to the console. Other clients get `{}`, as they would from a schema registry.',
     // Old Java clients also accept text/html, so that type does not identify a browser.
-    handle: ({ headers }) => (headers['accept']?.includes('application/xhtml+xml') === true ? toConsole : json({}))
+    handle: (request) =>
+      request.headers['accept']?.includes('application/xhtml+xml') === true ? fromRootToConsole(request) : json({})
   },
   {
     ...open,

@@ -3,6 +3,7 @@ import { ControllerUnavailableError } from '@gregor/controller'
 import { HttpError, type HttpRequest, json, permissions, type Route } from '@gregor/http'
 import type { RecoveredTopic, RecoveryOptions } from '@gregor/tier'
 import type { NodeTier } from '../node/node-tier.ts'
+import { requireCluster } from './require-cluster.ts'
 import type { Wiring } from './wiring.ts'
 
 type Recovery = NodeTier['recovery']
@@ -34,10 +35,8 @@ export const routes = (wiring: Wiring): readonly Route[] => [
   }
 ]
 
-function recoveryOf(wiring: Wiring, { query, node }: HttpRequest): Recovery {
-  const { clusterId } = node.metadata.image
-  if ((query.get('cluster') ?? clusterId) !== clusterId)
-    throw new HttpError(421, 'This broker belongs to another cluster.')
+function recoveryOf(wiring: Wiring, request: HttpRequest): Recovery {
+  requireCluster(request)
   const { tier } = wiring.running()
   if (tier !== undefined) return tier.recovery
   throw new HttpError(

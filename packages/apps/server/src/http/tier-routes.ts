@@ -51,7 +51,7 @@ function reportsHere({ node, caller }: HttpRequest, question: TierQuery, wiring:
     topic === (question.topic ?? topic) &&
     partition === (question.partition ?? partition) &&
     caller.may(permissions.topic.describe, topic)
-  const message = wiring.running().tier?.claimProblem
+  const message = wiring.running().tier?.bucketProblem
   return {
     partitions: leaderTiers(wiring).filter(isWanted),
     withoutBucket: message === undefined ? [] : [{ broker: node.nodeId, message }]

@@ -11,5 +11,6 @@ export interface Wiring {
   readonly http: () => HttpNode
   readonly running: () => RunningNode
   readonly recorder: () => Recorder
+  readonly metadataDir: () => string
   readonly sources: () => AdminSources
 }

@@ -13,26 +13,36 @@ const TRIMMED_BYTES_MIN = 8 * 1024 * 1024
 
 /** For the lifetime of the process, triggers a garbage collection whenever buffer memory approaches `bytesMax`. */
 export function limitBuffers(bytesMax: number): void {
-  const collect = garbageCollector()
+  // Exposing the collector creates a V8 context, so do that at startup and not while requests are waiting.
+  garbageCollector()
   const pacer = new CollectionPacer(bytesMax)
+  collectionPacer = pacer
   bufferPool.idleBytesMax = bytesMax / 8
   bufferPool.onTake = noteTraffic
   const poll = (): void => {
     const bytes = bufferBytes()
     const isTrimmed = bufferPool.trim(nodeClock.monotonicMs()) >= TRIMMED_BYTES_MIN
-    if (isTrimmed || pacer.isDue(bytes)) {
-      collect()
-      pacer.collected(bufferBytes())
-    }
+    if (isTrimmed || pacer.isDue(bytes)) collectAll(pacer)
     setTimeout(poll, untilNextTick(nodeClock, bytes < bytesMax / 8 ? IDLE_POLL_INTERVAL_MS : POLL_INTERVAL_MS)).unref()
   }
   poll()
 }
 
 const youngPacer = new YoungPacer(bufferBytes)
+let collectionPacer: CollectionPacer | undefined
 
+/** A busy broker can allocate more than its limit between two timer callbacks, so traffic also triggers the checks. */
 function noteTraffic(bytes: number): void {
   if (youngPacer.isDue(bytes)) garbageCollector()({ type: 'minor' })
+  if (collectionPacer?.isCheckDue(bytes) && collectionPacer.isDue(bufferBytes())) collectAll(collectionPacer)
+}
+
+function collectAll(pacer: CollectionPacer): void {
+  const collect = garbageCollector()
+  collect()
+  // V8 frees buffers on a background thread, which lags on a busy machine. The next collection waits for that thread.
+  collect({ type: 'minor' })
+  pacer.collected(bufferBytes())
 }
 
 /** Wraps a file system so that unpooled read buffers are garbage-collected promptly. */

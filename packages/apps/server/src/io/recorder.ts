@@ -5,6 +5,7 @@ import type { LevelName, RateName } from '@gregor/admin/health'
 import { controllerMetrics } from '@gregor/controller'
 import { groupCoordinatorMetrics } from '@gregor/coordinator'
 import { logMetrics } from '@gregor/log'
+import { isRedriveGroup } from '@gregor/protocol'
 import { replicationMetrics } from '@gregor/replication'
 import { shareMetrics } from '@gregor/share'
 import { LastHour, SAMPLE_EVERY_MS } from '../metrics/last-hour.ts'
@@ -127,7 +128,10 @@ export class Recorder {
 
   #levels(nowMs: number): Record<LevelName, number> {
     const { family, collectedMs } = this.metrics
-    const lags = family(groupCoordinatorMetrics.lagSeconds).values()
+    // The lag of a redrive group is the age of a dead letter, which no consumer is expected to read.
+    const lags = family(groupCoordinatorMetrics.lagSeconds)
+      .values()
+      .filter(([group]) => !isRedriveGroup(group))
     return {
       produceP99: family(brokerMetrics.totalTime).quantile({ request: 'Produce' }, 0.99, nowMs) || Number.NaN,
       lagSeconds:

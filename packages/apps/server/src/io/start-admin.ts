@@ -7,18 +7,19 @@ import type { AdminHttp } from './admin-http.ts'
 
 /**
  * Opens the configured HTTP ports. The default admin port may be in use, for example by another cluster on this host.
- * In that case, the broker starts without an admin port.
+ * In that case, the broker starts without an admin port. Returns the admin port that it has opened.
  */
 export async function startAdmin(
   server: AdminHttp,
   { admin, values }: Pick<NodeConfig, 'admin' | 'values'>,
   log: LogLimiter
-): Promise<void> {
+): Promise<number | undefined> {
   const host = values['admin.listener']
   const problemOf = (port: number, cause: unknown): string =>
     `the admin server cannot listen on ${addressText({ host, port })}: ${listenProblem(asError(cause))}`
+  let opened: number | undefined
   if (admin !== undefined) {
-    await server.listen(admin).catch((cause: unknown) => {
+    opened = await server.listen(admin).catch((cause: unknown) => {
       const problem = problemOf(admin.port, cause)
       if (admin.asked)
         throw new Error(
@@ -26,6 +27,7 @@ export async function startAdmin(
           { cause }
         )
       log.warn('no admin server', {}, `${problem}. Metrics are not available: set admin.port to a free port`)
+      return undefined
     })
   }
   for (const [port, key] of clientPortsOf(values)) {
@@ -34,4 +36,5 @@ export async function startAdmin(
       throw new Error(`${problemOf(port, cause)}; choose another port with ${key}`, { cause })
     })
   }
+  return opened
 }

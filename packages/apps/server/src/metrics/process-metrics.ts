@@ -10,6 +10,12 @@ export const processMetrics = defineMetrics({
     type: 'gauge',
     help: 'Broker state, numbered as in Kafka: 1 = starting, 3 = running, 6 = shutting down.'
   },
+  clusterInfo: {
+    name: 'gregor_cluster_info',
+    type: 'gauge',
+    help: "Always 1. The label is the id of this node's cluster. A new node reports this metric once it has learned the id.",
+    labels: ['cluster_id']
+  },
   handlerIdle: {
     name: 'kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent',
     type: 'gauge',

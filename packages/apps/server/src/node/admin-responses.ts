@@ -15,6 +15,8 @@ export interface AdminSources {
   readonly caughtUp: () => Readiness
   /** Returns the history of a consumer group, or undefined while there is no coordinator. */
   readonly groupHistory: (group: string) => Promise<HistoryResponse> | undefined
+  /** Like `groupHistory`, but returns the offsets at which members started in partitions without a committed offset. */
+  readonly groupStarts: (groups: readonly string[]) => Promise<HistoryResponse> | undefined
   /** Returns the balancer's current and planned moves, or undefined if this node is not the active controller. */
   readonly balance: () => Promise<object> | undefined
 }
@@ -23,6 +25,9 @@ interface AdminRoute {
   readonly doc: string
   readonly answer: (sources: AdminSources, url: string) => AdminResponse | Promise<AdminResponse>
 }
+
+/** Limits the work for one request, because each group can cause requests to the partition leaders. */
+const STARTS_GROUPS_MAX = 20
 
 /** Every node serves these routes as soon as it starts. They require no authentication. */
 export const adminRoutes = {
@@ -52,7 +57,11 @@ export const adminRoutes = {
   },
   '/groups/history': {
     doc: "Returns the recent events of the group given by `?group=NAME`. Served by the group's coordinator.",
-    answer: historyResponse
+    answer: ({ groupHistory }, url) => groupResponse(([group]) => groupHistory(group!), url)
+  },
+  '/groups/starts': {
+    doc: `Returns the offsets at which the members of \`?group=NAME\` started in partitions that have no committed offset. The parameter may be repeated for up to ${STARTS_GROUPS_MAX} groups. Served by the groups' coordinator.`,
+    answer: ({ groupStarts }, url) => groupResponse(groupStarts, url, STARTS_GROUPS_MAX)
   }
 } satisfies Record<string, AdminRoute>
 
@@ -87,10 +96,16 @@ function readinessResponse({ ready, detail }: Readiness): AdminResponse {
   return { status: ready ? 200 : 503, text: `${detail}\n` }
 }
 
-async function historyResponse({ groupHistory }: AdminSources, url: string): Promise<AdminResponse> {
-  const group = new URL(url, 'http://localhost').searchParams.get('group')
-  if (group === null) return { status: 400, text: 'The group parameter is missing: /groups/history?group=NAME\n' }
-  const { status, body } = (await groupHistory(group)) ?? { status: 503, body: { error: 'starting' } }
+async function groupResponse(
+  source: AdminSources['groupStarts'],
+  url: string,
+  groupsMax = Infinity
+): Promise<AdminResponse> {
+  const { pathname, searchParams } = new URL(url, 'http://localhost')
+  const groups = [...new Set(searchParams.getAll('group'))]
+  if (groups.length === 0) return { status: 400, text: `The group parameter is missing: ${pathname}?group=NAME\n` }
+  if (groups.length > groupsMax) return json(400, { error: `a request may name at most ${groupsMax} groups` })
+  const { status, body } = (await source(groups)) ?? { status: 503, body: { error: 'starting' } }
   return json(status, body)
 }
 

@@ -6,6 +6,8 @@ import type {
   CallResponseInput,
   MisplacedStateRequest,
   MisplacedStateResponse,
+  OffsetLookupsRequest,
+  OffsetLookupsResponse,
   PeerConnection,
   PeerPool
 } from '@gregor/rpc'
@@ -18,6 +20,8 @@ export interface BrokerRequestsOptions {
   readonly serve: () => ServeBrokerRequest | undefined
   /** Passes a request to the coordinator of its topic. */
   readonly serveMisplacedState: (request: MisplacedStateRequest) => Promise<MisplacedStateResponse>
+  readonly serveOffsetLookups: (request: OffsetLookupsRequest) => OffsetLookupsResponse
+  readonly serveLinks: (json: string) => Promise<string>
 }
 
 const rejection = (broker: BrokerId, { errorCode, errorMessage }: { errorCode: number; errorMessage: string }): Error =>
@@ -70,6 +74,38 @@ export class BrokerRequests {
 
   async handleMisplacedState(request: MisplacedStateRequest): Promise<CallResponseInput> {
     return { leaderId: -1, misplacedState: await this.#options.serveMisplacedState(request) }
+  }
+
+  /** Asks a leader for the offsets that it has returned to clients. Rejects in the same cases as `ask`. */
+  async askOffsetLookups(
+    broker: BrokerId,
+    request: OffsetLookupsRequest,
+    deadlineMs: number
+  ): Promise<OffsetLookupsResponse> {
+    if (broker === this.#options.nodeId) return this.#options.serveOffsetLookups(request)
+    const response = await this.#connectionTo(broker).call({ offsetLookups: request }, { deadlineMs })
+    if (response.offsetLookups !== undefined) return response.offsetLookups
+    throw rejection(broker, response)
+  }
+
+  handleOffsetLookups(request: OffsetLookupsRequest): CallResponseInput {
+    return { leaderId: -1, offsetLookups: this.#options.serveOffsetLookups(request) }
+  }
+
+  /** Passes a request to the links of a broker. Rejects in the same cases as `ask`. */
+  readonly askLinks = async (broker: BrokerId, json: string, deadlineMs: number): Promise<string> => {
+    if (broker === this.#options.nodeId) return this.#options.serveLinks(json)
+    const response = await this.#connectionTo(broker).call({ linkRequest: { json } }, { deadlineMs })
+    if (response.linkResponse !== undefined) return response.linkResponse.json
+    throw rejection(broker, response)
+  }
+
+  async handleLinks(json: string): Promise<CallResponseInput> {
+    try {
+      return { leaderId: -1, linkResponse: { json: await this.#options.serveLinks(json) } }
+    } catch (error) {
+      return { leaderId: -1, errorCode: ErrorCode.BROKER_NOT_AVAILABLE, errorMessage: asError(error).message }
+    }
   }
 
   async #askSelf(request: BrokerRequest): Promise<Uint8Array> {

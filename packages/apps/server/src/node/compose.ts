@@ -6,6 +6,7 @@ import type { LogManager } from '@gregor/log'
 import { type MetadataDelta, type MetadataRecord, supportedFeatures, withBucketSupport } from '@gregor/metadata'
 import { ReplicaManager } from '@gregor/replication'
 import { FailureDetector, PeerPool, type PeerServer } from '@gregor/rpc'
+import { processMetrics } from '../metrics/process-metrics.ts'
 import type { NodeConfig } from '../config/node-config.ts'
 import { BrokerRequests } from './broker-requests.ts'
 import { cleanerSettings } from './cleaner-settings.ts'
@@ -18,6 +19,7 @@ import { logDirsOf } from './log-dirs-of.ts'
 import { logEndsOf } from './log-ends.ts'
 import type { MetadataLog } from './metadata-log.ts'
 import { checkBucketOfController } from './missing-bucket.ts'
+import { NodeLinks } from './node-links.ts'
 import type { NodeTier } from './node-tier.ts'
 import type { DescriptorPlan } from './plan-descriptors.ts'
 import { type Platform, platformFor } from './platform.ts'
@@ -54,6 +56,7 @@ export interface NodeParts {
   /** Undefined if this node has no bucket. */
   readonly tier: NodeTier | undefined
   readonly http: LazyHttp
+  readonly links: NodeLinks
   readonly components: readonly Component[]
 }
 
@@ -70,8 +73,13 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
     incarnationId,
     clusterId: () => liveClusterId() ?? clusterId ?? '',
     features: withBucketSupport(supportedFeatures, values['remote.log.storage.system.enable']),
-    directoryId: metadataLog.directoryId
+    directoryId: metadataLog.directoryId,
+    rack: config.rack
   }
+  platform.metrics.onScrape(() => {
+    const id = identity.clusterId()
+    if (id !== '') platform.metrics.gauge(processMetrics.clusterInfo, { cluster_id: id }).set(1)
+  })
   const peers = platform.createPeers(identity)
   const server = platform.createPeerServer({ ...config.rpc, identity })
   const detector = new FailureDetector()
@@ -112,6 +120,8 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
     onPeerLost,
     logDirsOf: (id) => logDirsOf(brokers, id, image),
     serveMisplacedState: (request) => brokers.handleMisplacedState(request),
+    serveOffsetLookups: (request) => brokers.handleOffsetLookups(request),
+    serveLinks: (json) => brokers.handleLinks(json),
     serveBroker: (request) => brokers.answer(request),
     onFailure
   })
@@ -162,7 +172,11 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
     image,
     peers: brokerPeers,
     serve: () => (node.whyNotServing() === undefined ? broker.serveBrokerRequest : undefined),
-    serveMisplacedState: (request) => coordinators.serveMisplacedState(request)
+    serveMisplacedState: (request) => coordinators.serveMisplacedState(request),
+    serveLinks: (json) => links.serve(json),
+    serveOffsetLookups: ({ clients }) => ({
+      clients: clients.map((client) => ({ lookups: coordinators.groups.offsetLookups.of(client) }))
+    })
   })
   const coordinators = createCoordinators({
     values,
@@ -189,6 +203,22 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
     }
   }
   const http = new LazyHttp(() => platform.openHttp?.(httpParts()), platform.logger)
+  const links: NodeLinks = new NodeLinks({
+    image,
+    whyNotServing: node.whyNotServing,
+    logger: platform.logger,
+    open: () => {
+      const { clock, scheduler, random, logger, metrics } = platformFor(platform, 'link')
+      const own = {
+        nodeId,
+        controller,
+        replicas,
+        http: http.node,
+        askBroker: brokers.askLinks
+      }
+      return platform.openLinks?.({ ...own, memoryBytes: memoryPlan.links, clock, scheduler, random, logger, metrics })
+    }
+  })
   server.register({ follow: (stream, peer) => replicas.acceptFollower(stream, peer), relay: http.acceptRelay })
   // Subscribe before creating the Kafka API, so that the replicas apply each change before the API's listeners see it.
   controller.onDelta(node.onMetadata)
@@ -217,6 +247,7 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
       shareCoordinator,
       brokers,
       checkSchemas: platform.schemaChecks?.(http.node, prepareBatch) ?? (() => Promise.resolve(undefined)),
+      forwardWrites: links.forwardWrites,
       logDirs: logs
     }
   })
@@ -225,9 +256,10 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
     replication(resources, { controller, replicas }),
     { onMetadata: (delta) => tier?.apply(delta), stop: () => tier?.close() },
     { stop: () => bucketCheck?.cancel() },
-    coordinators
+    coordinators,
+    { onMetadata: (delta) => links.apply(delta) }
   ]
-  return { server, controller, replicas, coordinators, brokers, broker, tier, http, components }
+  return { server, controller, replicas, coordinators, brokers, broker, tier, http, links, components }
 }
 
 function replication(

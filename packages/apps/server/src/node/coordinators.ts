@@ -58,7 +58,7 @@ export function createCoordinators(options: {
     lag: lagPorts(image, brokers, settingsOf),
     shareStates
   })
-  const producerIds = new ProducerIdManager(client)
+  const producerIds = new ProducerIdManager(client, image)
   const transactions = new TransactionCoordinator({
     ...storedIn(internalTopics.transactionState, values['request.timeout.ms']),
     settings: values,

@@ -1,8 +1,8 @@
-import { ZERO_TOPIC_ID } from '@gregor/base'
+import { BrokerId, ZERO_TOPIC_ID } from '@gregor/base'
 import type { LagPorts } from '@gregor/coordinator'
 import type { LogConfig } from '@gregor/log'
 import type { MetadataImage } from '@gregor/metadata'
-import { baseTimestampOf, batchesOf, ErrorCode } from '@gregor/protocol'
+import { batchesOf, createAbortedFilter, ErrorCode, firstTimestampFrom, isControl } from '@gregor/protocol'
 import { FetchApi } from '@gregor/protocol/messages/fetch'
 import { OffsetSpec } from '@gregor/replication'
 import type { BrokerRequests } from './broker-requests.ts'
@@ -14,6 +14,8 @@ const FETCH_VERSION = 12
 const READ_UNCOMMITTED = 0
 const READ_COMMITTED = 1
 const DEADLINE_MS = 5_000
+/** The sizes of successive reads. Markers and aborted batches may precede the first record. */
+const READ_BYTES = [1, 16 << 10, 256 << 10, 1 << 20]
 
 export function lagPorts(
   image: MetadataImage,
@@ -24,18 +26,22 @@ export function lagPorts(
     (timestamp: number, isolationLevel: number): LagPorts['ends'] =>
     (broker, partitions) =>
       offsetsOf(brokers, broker, { version: LIST_OFFSETS_VERSION, timestamp, isolationLevel, partitions })
-  const fetchAt = async (broker: number, { topic, partition, offset }: Parameters<LagPorts['timestampAt']>[1]) => {
+  const fetchAt = async (
+    broker: number,
+    { topic, partition, offset }: Parameters<LagPorts['timestampAt']>[1],
+    maxBytes: number
+  ) => {
     const request = {
       replicaId: -1,
       maxWaitMs: 0,
       minBytes: 1,
-      maxBytes: 1,
+      maxBytes,
       isolationLevel: READ_COMMITTED,
       topics: [
         {
           topic,
           topicId: ZERO_TOPIC_ID,
-          partitions: [{ partition, fetchOffset: offset, partitionMaxBytes: 1 }]
+          partitions: [{ partition, fetchOffset: offset, partitionMaxBytes: maxBytes }]
         }
       ]
     }
@@ -52,20 +58,36 @@ export function lagPorts(
       const leader = image.topicByName(name)?.partitions[index]?.leader
       return leader === undefined || leader < 0 ? undefined : leader
     },
+    starts: startsOf,
     stableEnds: offsetsAt(OffsetSpec.latest, READ_COMMITTED),
     ends: offsetsAt(OffsetSpec.latest, READ_UNCOMMITTED),
     retentionMs(topic) {
       const { 'cleanup.policy': policy, 'retention.ms': retentionMs } = settingsOf(topic)
       return policy.includes('delete') && retentionMs >= 0 ? retentionMs : Infinity
     },
+    async lookupsOf(broker, clients) {
+      const response = await brokers.askOffsetLookups(BrokerId(broker), { clients }, DEADLINE_MS)
+      return response.clients.map(({ lookups }) => lookups)
+    },
     async timestampAt(broker, at) {
-      let found = await fetchAt(broker, at)
-      if (found?.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
-        const [offset] = await startsOf(broker, [at])
-        if (offset !== undefined && offset > at.offset) found = await fetchAt(broker, { ...at, offset })
+      let { offset } = at
+      for (const maxBytes of READ_BYTES) {
+        const found = await fetchAt(broker, { ...at, offset }, maxBytes)
+        if (found?.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
+          offset = Math.max(offset, (await startsOf(broker, [at]))[0] ?? 0)
+          continue
+        }
+        if (found?.errorCode !== ErrorCode.NONE) return undefined
+        const records = found.records ?? Buffer.alloc(0)
+        const isAborted = createAbortedFilter(records, found.abortedTransactions ?? [])
+        for (const batch of batchesOf(records)) {
+          const isSkipped = isAborted(batch) || isControl(batch.attributes)
+          const timestamp = isSkipped ? undefined : firstTimestampFrom(records, batch, offset)
+          if (timestamp !== undefined) return timestamp < 0 ? undefined : timestamp
+          offset = Math.max(offset, batch.lastOffset + 1)
+        }
+        if (offset >= found.lastStableOffset) return Infinity
       }
-      const records = found?.records ?? Buffer.alloc(0)
-      for (const { position } of batchesOf(records)) return baseTimestampOf(records, position)
       return undefined
     }
   }

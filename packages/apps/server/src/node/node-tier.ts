@@ -43,7 +43,7 @@ export interface TierParts {
 }
 
 /** The whole bucket, with the prefixes of all clusters. `close` releases its connections, if any. */
-type WholeBucket = Bucket & { close?(): void }
+type WholeBucket = Bucket & { readonly stall?: string | undefined; close?(): void }
 
 /** Kafka uses the same name for this directory. */
 const CACHE_DIRECTORY = 'remote-log-index-cache'
@@ -105,9 +105,9 @@ export class NodeTier {
     return this.#manager?.reports() ?? []
   }
 
-  /** Explains why this node has not been able to use the bucket since startup, and how to fix the problem. */
-  get claimProblem(): string | undefined {
-    return this.#claimProblem
+  /** Explains why this node has never been able to use the bucket or is getting no response from it, and what to do. */
+  get bucketProblem(): string | undefined {
+    return this.#claimProblem ?? this.#whole.stall
   }
 
   apply(delta: MetadataDelta): void {

@@ -28,7 +28,7 @@ export interface Readiness {
 /** A running node. Its components are exposed to HTTP routes, the simulator and tests. */
 export interface RunningNode
   extends
-    Pick<NodeParts, 'controller' | 'replicas' | 'brokers' | 'tier'>,
+    Pick<NodeParts, 'controller' | 'replicas' | 'brokers' | 'tier' | 'links'>,
     Pick<Coordinators, 'groups' | 'transactions'> {
   readonly readiness: Readiness
   /** Resource shortages that currently delay or reject clients, each with its remedy. */
@@ -86,7 +86,7 @@ export async function runNode(options: RunningNodeOptions): Promise<RunningNode>
     await stop()
     throw error
   }
-  const { controller, replicas, brokers, tier, coordinators, broker, http } = node.parts
+  const { controller, replicas, brokers, tier, links, coordinators, broker, http } = node.parts
   return {
     get readiness() {
       return node.readiness
@@ -101,6 +101,7 @@ export async function runNode(options: RunningNodeOptions): Promise<RunningNode>
     replicas,
     brokers,
     tier,
+    links,
     logs,
     groups: coordinators.groups,
     transactions: coordinators.transactions,
@@ -220,7 +221,7 @@ class Node {
   async stop(): Promise<void> {
     const { config, platform } = this.#resources
     const { logger } = platform
-    const { controller, broker, http, components, server } = this.parts
+    const { controller, broker, http, links, components, server } = this.parts
     if (this.#serving && config.values['controlled.shutdown.enable']) {
       logger.info({}, 'shutdown: transferring leadership of partitions')
       const { letGo } = await controller.lifecycle.controlledShutdown(CONTROLLED_SHUTDOWN_MS)
@@ -230,10 +231,11 @@ class Node {
       )
     }
     logger.info({}, 'shutdown: closing the listeners')
+    await links.stop()
     await http.close()
     this.#serving = false
     await broker.stop({ graceMs: REQUEST_GRACE_MS })
-    for (const component of components.toReversed()) await component.stop()
+    for (const component of components.toReversed()) await component.stop?.()
     logger.info({}, 'shutdown: leaving the quorum')
     await controller.stop()
     await server.close()

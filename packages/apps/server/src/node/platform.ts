@@ -2,10 +2,12 @@ import type { Clock, FileSystem, HostPort, Logger, LoggerTree, Metrics, Random, 
 import type { CheckSchemas, CreateClientListener, InterceptRequests, PrepareBatchInWorker } from '@gregor/kafka-api'
 import type { LevelRaftStorageOptions, RaftStorage } from '@gregor/controller'
 import type { HttpNode } from '@gregor/http'
+import type { Links } from '@gregor/link'
 import type { DirectoryLocks, DirectorySurvey, OpenCompactionPass } from '@gregor/log'
 import type { PrepareBatch } from '@gregor/replication'
 import type { LocalIdentity, Peers, PeerServer } from '@gregor/rpc'
 import type { HttpParts, OpenHttp } from './lazy-http.ts'
+import type { LinkParts } from './node-links.ts'
 import type { NodeTier, TierParts } from './node-tier.ts'
 
 /** A node's interface to the outside world. The daemon provides real adapters, and the simulator provides fakes. */
@@ -39,6 +41,8 @@ export interface Platform {
   readonly schemaChecks?: (http: () => Promise<HttpNode>, prepareBatch: PrepareBatch) => CheckSchemas
   /** Opens the bucket and tiered storage. Called only if `remote.log.storage.system.enable=true`. */
   readonly openTier?: ((parts: TierParts) => NodeTier) | undefined
+  /** Loads the code of links. Links also need `openHttp`. */
+  readonly openLinks?: (parts: LinkParts) => Promise<Links>
   readonly interceptRequests?: InterceptRequests
 }
 

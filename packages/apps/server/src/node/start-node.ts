@@ -30,7 +30,7 @@ import { metricTables } from '../metric-tables.ts'
 import { type AdminResponse, type AdminSources, adminResponse } from './admin-responses.ts'
 import { createAdminServer, secureAdminServer } from './admin-server.ts'
 import { CaughtUp } from './caught-up.ts'
-import { historyOf } from './group-history.ts'
+import { historyOf, startsOf } from './group-history.ts'
 import { inSyncOf } from './in-sync.ts'
 import { endpointText } from './listen-problem.ts'
 import { type Readiness, type RunningNode, runNode } from './node.ts'
@@ -130,6 +130,7 @@ async function startOnDirectories(
       return own.ready ? (caughtUp ??= new CaughtUp(node!.controller, config.nodeId)).check() : own
     },
     groupHistory: (group) => node && historyOf(node.groups, group),
+    groupStarts: (ids) => node && startsOf(node.groups, ids),
     balance: () => node?.controller.balance()
   }
   const answer = (url: string): Promise<AdminResponse> => adminResponse(sources, url)
@@ -145,14 +146,14 @@ async function startOnDirectories(
     })
   }
   try {
-    if (askHost === undefined) await startAdmin(admin, config, log)
+    const served = askHost === undefined ? withAdminPort(config, await startAdmin(admin, config, log)) : config
     tls = await openTls({ config, logger, metrics })
     secureAdminServer(admin, config, tls)
     await checkPorts(config)
     const threads = { prepareBatch: preparer.prepare, openCompactionPass: compaction.open, directorySurvey }
     const tier = config.values['remote.log.storage.system.enable'] ? await import('../io/open-tier.ts') : undefined
     node = await runNode({
-      config,
+      config: served,
       takenOver: migration?.takenOver,
       platform: hostPlatform({
         ownsProcess,
@@ -161,6 +162,7 @@ async function startOnDirectories(
         locks,
         threads,
         openHttp,
+        openLinks: async (parts) => (await import('../io/open-links.ts')).openLinks(parts, config),
         openTier: tier?.openTier,
         onUnexpectedClient: warnOfUnexpectedClients({
           port: config.rpc.port,
@@ -216,6 +218,7 @@ function hostPlatform({
   tls,
   logDirs,
   openHttp,
+  openLinks,
   openTier,
   ...wrongClients
 }: Pick<PeerServerOptions, 'onUnexpectedClient' | 'onRefusedClient'> & {
@@ -225,6 +228,7 @@ function hostPlatform({
   readonly locks: DirectoryLocks
   readonly threads: Pick<Platform, 'prepareBatch' | 'openCompactionPass' | 'directorySurvey'>
   readonly openHttp: NonNullable<Platform['openHttp']>
+  readonly openLinks: NonNullable<Platform['openLinks']>
   readonly openTier: Platform['openTier']
   readonly tls: NodeTls
   readonly logDirs: number
@@ -252,8 +256,16 @@ function hostPlatform({
       ),
     ...threads,
     openHttp,
+    openLinks,
     openTier,
     schemaChecks,
     createClientListener: (options) => createKafkaListener({ ...options, tls: tls.clients.get(options.address.name) })
   }
+}
+
+/** Commands find the admin server through a node's configs, so the node must report the port that it has opened. */
+function withAdminPort(config: NodeConfig, port: number | undefined): NodeConfig {
+  if (config.admin === undefined || port === undefined) return { ...config, admin: undefined }
+  const values = { ...config.values, 'admin.port': port }
+  return { ...config, admin: { ...config.admin, port }, values, broker: { ...config.broker, values } }
 }

@@ -5,7 +5,8 @@ import {
   brokerConfigSources,
   brokerValues,
   oncePerOverrides,
-  resolveTopicConfig
+  resolveTopicConfig,
+  sharedDefault
 } from '@gregor/config'
 import type { LogConfig } from '@gregor/log'
 import type { MetadataImage } from '@gregor/metadata'
@@ -27,7 +28,9 @@ export function topicSettings(options: {
   return (topic) => {
     const now = brokerConfigSources(image, nodeId, config)
     // The whole map is replaced whenever an override changes, so comparing references is enough.
-    if (now.dynamic !== sources.dynamic || now.dynamicDefault !== sources.dynamicDefault) settingsOf = resolver()
+    const isOverridden = now.dynamic !== sources.dynamic || now.dynamicDefault !== sources.dynamicDefault
+    if (isOverridden || now.static.get(sharedDefault.key) !== sources.static.get(sharedDefault.key))
+      settingsOf = resolver()
     sources = now
     return settingsOf(image.configOverrides(ConfigResourceType.topic, topic))
   }

@@ -4,7 +4,13 @@ import { table } from './table.ts'
 /** Lists the routes that clients can reach, with one section per service. */
 export async function httpReference(): Promise<string> {
   const sections = services.map(async (service) => {
-    const routes = await service.operations({ http: noNode, running: noNode, recorder: noNode, sources: noNode })
+    const routes = await service.operations({
+      http: noNode,
+      running: noNode,
+      recorder: noNode,
+      sources: noNode,
+      metadataDir: noNode
+    })
     const rows = routes
       .filter(({ access }) => access !== 'brokers')
       .map(({ method, path, doc, permission }) => [`\`${method} ${path}\``, doc, permission])

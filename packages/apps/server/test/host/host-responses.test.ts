@@ -35,9 +35,21 @@ test('the "node" parameter selects one broker, and the response is the same as i
   expect(await ask('/metrics?node=3', {}, metrics)).toEqual(
     no(404, 'Broker 3 is not on this host. This host runs 1, 2.\n')
   )
-  expect(await ask('/metrics', { '/metrics': no(503, 'down') }, metrics)).toEqual(
-    ok(text.replace('a 1', 'a{node="2"} 1'))
-  )
+})
+
+test('a broker that does not respond contributes no series, and is reported as down', async () => {
+  const metrics = { '/metrics': ok('# HELP a A.\n# TYPE a gauge\na 1\n') }
+  const { status, text } = await ask('/metrics', { '/metrics': no(503, 'down') }, metrics)
+  expect(status).toBe(200)
+  expect(text.trimEnd().split('\n')).toEqual([
+    '# HELP a A.',
+    '# TYPE a gauge',
+    'a{node="2"} 1',
+    expect.stringMatching(/^# HELP gregor_host_broker_up /),
+    '# TYPE gregor_host_broker_up gauge',
+    'gregor_host_broker_up{node="1"} 0',
+    'gregor_host_broker_up{node="2"} 1'
+  ])
 })
 
 test('an unknown path or broker returns an explanatory error', async () => {

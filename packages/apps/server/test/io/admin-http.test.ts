@@ -31,6 +31,7 @@ async function start(options: { readonly ready?: () => boolean } = {}) {
     readiness,
     caughtUp: () => ({ ready: false, detail: 'catching up: orders-0' }),
     inSync: () => ({ ready: false, detail: 'not in sync: orders-0' }),
+    groupStarts: (groups) => Promise.resolve({ status: 200, body: groups }),
     groupHistory: (group) =>
       group === 'orders & more' ? Promise.resolve({ status: 200, body: { group, events: [] } }) : undefined,
     balance: () => Promise.resolve({ state: 'balanced' })
@@ -87,6 +88,15 @@ test('metrics, health and readiness are served', async () => {
   expect((await get('/groups/history?group=x')).status).toBe(503)
   expect((await get('/groups/history')).status).toBe(400)
   expect(await (await get('/balance')).json()).toEqual({ state: 'balanced' })
+})
+
+test('a request for start offsets looks up each group once, and may name at most 20 groups', async () => {
+  await start()
+  const get = (groups: readonly unknown[]) =>
+    fetch(`http://127.0.0.1:${port}/groups/starts?group=${groups.join('&group=')}`)
+  const names = Array.from({ length: 21 }, (_, index) => `g${index}`)
+  expect(await (await get(names.flatMap(() => ['a', 'b']))).json()).toEqual(['a', 'b'])
+  expect([(await get(names.slice(1))).status, (await get(names)).status]).toEqual([200, 400])
 })
 
 test('does not send an HTTP response to a Kafka client, because the client would misread the response as a frame size', async () => {

@@ -20,7 +20,15 @@ export async function list(session: Session): Promise<Report> {
       .join(' ')
   ])
   const heads = ['id', 'address', 'rack', 'state', 'role', 'leaders', 'replicas', 'in sync', 'features']
-  return { json, text: `cluster ${json.clusterId}\n${table(heads, rows)}` }
+  return { json, text: `cluster ${json.clusterId}\n${table(heads, rows)}${roundTripsText(json.brokers)}` }
+}
+
+function roundTripsText(brokers: ResultOf<typeof listBrokers>['brokers']): string {
+  const lines = brokers.flatMap(({ id, roundTripsMs }) => {
+    const trips = Object.entries(roundTripsMs ?? {}).map(([peer, ms]) => `${ms} ms to ${peer}`)
+    return trips.length === 0 ? [] : `\nround trips from ${id}: ${trips.join(', ')}`
+  })
+  return lines.length === 0 ? '' : `\n${lines.join('')}`
 }
 
 function stateText({ fenced, reachable, draining, replicas }: ResultOf<typeof listBrokers>['brokers'][number]): string {

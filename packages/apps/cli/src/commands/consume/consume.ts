@@ -1,6 +1,5 @@
 import {
   Consumer,
-  endOffsets,
   InvalidInputError,
   KafkaError,
   partitionText,
@@ -10,49 +9,62 @@ import {
 import { ErrorCode } from '@gregor/protocol'
 import { GroupCommitter } from './group-committer.ts'
 import type { PrintOptions } from './print-record.ts'
-import { linePrinter } from './printed-lines.ts'
-import { startOffsets } from './start-offsets.ts'
+import { linePrinter, type LinePrinter } from './printed-lines.ts'
+import { type RangeOptions, rangeToRead } from './read-range.ts'
 import { ConsumeProgress } from './consume-progress.ts'
 import type { TerminalSession } from '../../terminal-session.ts'
 
 /** The maximum time that a pending commit is delayed when no records arrive. */
 const POLL_MS = 200
 
-export interface ConsumeOptions extends Omit<PrintOptions, 'terminal'> {
-  readonly from?: string
+export interface ConsumeOptions extends Omit<PrintOptions, 'terminal'>, RangeOptions {
   readonly partition?: number
   readonly group?: string
-  readonly follow?: true
-  readonly isolation?: 'read_committed' | 'read_uncommitted'
   readonly count?: number
+  readonly decode?: true
 }
 
-export async function consume(session: TerminalSession, topic: string, options: ConsumeOptions): Promise<void> {
+export async function consume(
+  session: TerminalSession,
+  names: readonly string[],
+  options: ConsumeOptions
+): Promise<void> {
   const { group } = options
   if (group !== undefined && options.partition !== undefined)
     throw new InvalidInputError('--group and --partition cannot be combined: the group assigns the partitions')
-  const metadata = await session.cluster.topic(topic)
-  const partitions = selectPartitions(topic, metadata, options.partition)
-  const from = options.from ?? (options.follow === true ? 'end' : 'beginning')
+  const topics = await Promise.all(
+    Array.from(new Set(names.flatMap((name) => name.split(/(?<=.),(?=.)/))), async (name) => {
+      const metadata = await session.cluster.topic(name)
+      return { name, id: metadata.topicId, partitions: selectPartitions(name, metadata, options.partition) }
+    })
+  )
   const isolation = { readCommitted: options.isolation === 'read_committed' }
-  const start = await startOffsets(session, partitions, from, isolation)
-  const ends = options.follow === true ? undefined : await endOffsets(session.cluster, partitions, isolation)
+  const { start, ends } = await rangeToRead(
+    session,
+    topics.flatMap(({ partitions }) => partitions),
+    options
+  )
+  const decoding =
+    options.decode === true
+      ? new (await import('../schemas/decoded-lines.ts')).DecodedLines(session, {
+          ...options,
+          terminal: session.terminal
+        })
+      : undefined
+  const linesOf = decoding?.linesOf.bind(decoding) ?? linePrinter({ ...options, terminal: session.terminal })
   const endOffsetOf = new Map(ends?.map((end) => [partitionText(end), end.offset]))
   // The command reads newly added partitions only if it is following the topic.
   const endOf = (place: TopicPartition): number =>
     ends === undefined ? Infinity : (endOffsetOf.get(partitionText(place)) ?? 0)
   // With --count, prefetched records may never be needed.
   const consumer = new Consumer(session, { ...isolation, endOf, prefetch: options.count === undefined })
-  const committer =
-    group === undefined
-      ? undefined
-      : new GroupCommitter(session, consumer, { group, topic: { name: topic, id: metadata.topicId }, start })
+  const committer = group === undefined ? undefined : new GroupCommitter(session, consumer, { group, topics, start })
   // In a group, the partitions and their start offsets are not known in advance.
   const progress = new ConsumeProgress({ ...options, ends, ...(committer === undefined && { start }) })
   try {
     if (committer === undefined) consumer.assign(start)
     else await committer.join()
-    await printAll(session, { consumer, committer, progress, endOf }, options)
+    await printAll(session, { consumer, committer, progress, endOf, linesOf }, options)
   } catch (error) {
     // If the final commit fails too, report the original error.
     await committer?.finish().catch(() => {})
@@ -65,6 +77,7 @@ export async function consume(session: TerminalSession, topic: string, options: 
   } finally {
     await consumer.close()
   }
+  decoding?.throwIfIncomplete()
 }
 
 interface Reading {
@@ -72,18 +85,18 @@ interface Reading {
   readonly committer: GroupCommitter | undefined
   readonly progress: ConsumeProgress
   readonly endOf: (place: TopicPartition) => number
+  readonly linesOf: LinePrinter
 }
 
 async function printAll(session: TerminalSession, reading: Reading, options: ConsumeOptions): Promise<void> {
-  const { consumer, committer, progress, endOf } = reading
-  const linesOf = linePrinter({ ...options, terminal: session.terminal })
+  const { consumer, committer, progress, endOf, linesOf } = reading
   let left = options.count ?? Infinity
   while (left > 0 && !session.stopping.aborted && ((await committer?.sync()) ?? !consumer.isFinished)) {
     for (const { place, records, nextOffset } of await consumer.poll({ waitMs: POLL_MS })) {
       const endOffset = endOf(place)
       let printed = 0
       let next = records.fromOffset
-      for (const lines of linesOf(place, records, { endOffset, recordsMax: left })) {
+      for await (const lines of linesOf(place, records, { endOffset, recordsMax: left })) {
         if (session.stopping.aborted) break
         if (lines.records > 0) await session.print(lines.bytes)
         printed += lines.records

@@ -1,4 +1,5 @@
 import {
+  byPlace,
   type ClientContext,
   type Consumer,
   type FetchPosition,
@@ -15,12 +16,12 @@ const COMMIT_INTERVAL_MS = 1000
 
 interface GroupOptions {
   readonly group: string
-  readonly topic: { readonly name: string; readonly id: string }
+  readonly topics: readonly { readonly name: string; readonly id: string }[]
   /** The start positions for partitions that have no committed offset. */
   readonly start: readonly FetchPosition[]
 }
 
-/** Subscribes to the topic for `gregor consume --group`, and commits the offsets of the printed records. */
+/** Subscribes to the topics for `gregor consume --group`, and commits the offsets of the printed records. */
 export class GroupCommitter {
   readonly #context: ClientContext
   readonly #consumer: Consumer
@@ -40,7 +41,7 @@ export class GroupCommitter {
   async join(): Promise<void> {
     this.#subscription = await this.#consumer.subscribe({
       group: this.#options.group,
-      subscription: { subscribedTopicNames: [this.#options.topic.name] },
+      subscription: { subscribedTopicNames: this.#options.topics.map(({ name }) => name) },
       startOf: (places) => this.#startOf(places),
       onRevoke: async (positions) => {
         await this.#commit()
@@ -98,17 +99,18 @@ export class GroupCommitter {
 
   /** Reports rebalances, so that the user knows why records stop arriving or start to come from other partitions. */
   #checkAndReport(topicIds: readonly string[]): void {
-    const { group, topic } = this.#options
-    if (topicIds.some((id) => id !== topic.id)) {
+    const { group, topics } = this.#options
+    const topicNames = topics.map(({ name }) => name)
+    if (topicIds.some((id) => !topics.some((topic) => topic.id === id))) {
       this.#uncommitted.clear()
       throw new CommandError(
-        `topic ${topic.name} was deleted and recreated while it was being read; run the command again`
+        `topic ${topicNames.join(' or ')} was deleted and recreated while it was being read; run the command again`
       )
     }
-    const names = this.#consumer.positions.toSorted((a, b) => a.partition - b.partition).map(partitionText)
+    const names = this.#consumer.positions.toSorted(byPlace).map(partitionText)
     const { remark } = this.#context
     if (names.length === 0)
-      remark(`group ${group}: all partitions of ${topic.name} are assigned to other members; waiting`)
+      remark(`group ${group}: all partitions of ${topicNames.join(', ')} are assigned to other members; waiting`)
     else if (this.#wasAssigned) remark(`group ${group}: now reading ${names.join(', ')}`)
     this.#wasAssigned = true
   }

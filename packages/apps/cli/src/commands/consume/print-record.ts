@@ -12,9 +12,14 @@ export interface PrintOptions {
   readonly terminal: boolean
 }
 
-type Part = (place: TopicPartition, record: KafkaRecord) => Buffer
+interface PrintedRecord extends KafkaRecord {
+  /** The schemas of the fields that were decoded. The bytes of such a field are JSON. */
+  readonly schemas?: { readonly key: object | undefined; readonly value: object | undefined }
+}
 
-type PrintRecord = (place: TopicPartition, record: KafkaRecord, output: PrintBuffer) => void
+type Part = (place: TopicPartition, record: PrintedRecord) => Buffer
+
+type PrintRecord = (place: TopicPartition, record: PrintedRecord, output: PrintBuffer) => void
 
 export function recordPrinter(options: PrintOptions): PrintRecord {
   const parts = partsOf(options)
@@ -24,10 +29,7 @@ export function recordPrinter(options: PrintOptions): PrintRecord {
 }
 
 function partsOf({ json, keys, headers, format, terminal }: PrintOptions): readonly Part[] {
-  if (json === true)
-    return [
-      ({ topic, partition }, record) => Buffer.from(`${JSON.stringify({ topic, partition, ...recordJson(record) })}\n`)
-    ]
+  if (json === true) return [(place, record) => Buffer.from(`${jsonLine(place, record)}\n`)]
   const show = terminal ? shownInTerminal : shown
   const lineBreak = constant('\n')
   if (format !== undefined) return [...templateParts(format, show), lineBreak]
@@ -38,6 +40,19 @@ function partsOf({ json, keys, headers, format, terminal }: PrintOptions): reado
     (_, { value }) => show(value),
     lineBreak
   ]
+}
+
+function jsonLine({ topic, partition }: TopicPartition, record: PrintedRecord): string {
+  const { schemas } = record
+  const json = { topic, partition, ...recordJson(record) }
+  if (schemas === undefined) return JSON.stringify(json)
+  // Decoded JSON is inserted as text, because JSON.parse would round large numbers.
+  const members = Object.entries(json).map(([name, value]) => {
+    const schema = name === 'key' || name === 'value' ? schemas[name] : undefined
+    if (schema === undefined) return `"${name}":${JSON.stringify(value)}`
+    return `"${name}":${String(name === 'key' ? record.key : record.value)},"${name}Schema":${JSON.stringify(schema)}`
+  })
+  return `{${members.join(',')}}`
 }
 
 function constant(text: string): Part {

@@ -18,6 +18,12 @@ export interface PrintLimits {
   readonly recordsMax: number
 }
 
+export type LinePrinter = (
+  place: TopicPartition,
+  fetched: FetchedRecords,
+  limits: PrintLimits
+) => Iterable<PrintedLines> | AsyncIterable<PrintedLines>
+
 export function linePrinter(
   options: PrintOptions
 ): (place: TopicPartition, fetched: FetchedRecords, limits: PrintLimits) => Iterable<PrintedLines> {

@@ -1,6 +1,7 @@
 import { requireTime } from '@gregor/admin'
+import { parseSpan } from '@gregor/base/format'
 import {
-  type Cluster,
+  type ClientContext,
   endOffsets,
   type FetchPosition,
   InvalidInputError,
@@ -11,27 +12,71 @@ import {
 } from '@gregor/client'
 import { meaningOf, SMALL_OFFSET_MAX } from './offset-or-time.ts'
 
+type Context = Pick<ClientContext, 'cluster' | 'clock'>
+
+interface Position {
+  readonly kind: 'edge' | 'offset' | 'time'
+  readonly value: number
+}
+
 export async function startOffsets(
-  { cluster }: { readonly cluster: Cluster },
+  context: Context,
   partitions: readonly TopicPartition[],
   from: string,
   isolation: Isolation = {}
 ): Promise<FetchPosition[]> {
-  const { kind, value } = await parsePosition(cluster, partitions, from)
+  return offsetsOf(context, partitions, await parsePosition(context, partitions, from), isolation)
+}
+
+/** Resolves `--from` and `--to`. The ends are exclusive, and are never beyond the current end of a partition. */
+export async function offsetRanges(
+  context: Context,
+  partitions: readonly TopicPartition[],
+  { from = 'beginning', to = 'end' }: { readonly from?: string | undefined; readonly to?: string | undefined },
+  isolation: Isolation
+): Promise<{ readonly starts: FetchPosition[]; readonly ends: FetchPosition[] }> {
+  if (parseSpan(to) !== undefined)
+    throw new InvalidInputError(
+      `--to ${to} could count from now or from --from; write -${to} for ${to} ago, or give a time`
+    )
+  const first = await parsePosition(context, partitions, from)
+  const last = await parsePosition(context, partitions, to)
+  // An offset cannot be compared with a time, because which one comes first may vary by partition.
+  if (first.kind === last.kind && first.value > last.value)
+    throw new InvalidInputError(`--from ${from} is after --to ${to}`)
+  const starts = await offsetsOf(context, partitions, first, isolation)
+  const ends = await endOffsets(context.cluster, partitions, isolation)
+  const limits = to === 'end' ? ends : await offsetsOf(context, partitions, last, isolation)
+  return { starts, ends: ends.map((end, at) => ({ ...end, offset: Math.min(end.offset, limits[at]!.offset) })) }
+}
+
+async function offsetsOf(
+  { cluster }: Context,
+  partitions: readonly TopicPartition[],
+  { kind, value }: Position,
+  isolation: Isolation
+): Promise<FetchPosition[]> {
   if (kind === 'offset') return partitions.map((partition) => ({ ...partition, offset: value }))
   return offsetsAt(cluster, partitions, value, isolation)
 }
 
-/** `text` is `beginning`, `end`, a time, or an offset with an optional `offset:` prefix. */
-export async function parsePosition(
-  cluster: Cluster,
+/** `text` is `beginning`, `end`, a time, an age such as `-1h`, or an offset with an optional `offset:` prefix. */
+async function parsePosition(
+  { cluster, clock }: Context,
   partitions: readonly TopicPartition[],
   text: string
-): Promise<{ readonly kind: 'edge' | 'offset' | 'time'; readonly value: number }> {
-  if (text === 'beginning' || text === 'end')
-    return { kind: 'edge', value: text === 'end' ? logPlace.latest : logPlace.earliest }
+): Promise<Position> {
+  if (text === 'beginning' || text === 'start') return { kind: 'edge', value: logPlace.earliest }
+  if (text === 'end') return { kind: 'edge', value: logPlace.latest }
+  const ageMs = text === 'now' ? 0 : parseSpan(text.replace(/^-| ago$/, ''))
+  // A negative timestamp would have a special meaning in ListOffsets.
+  if (ageMs !== undefined) return { kind: 'time', value: Math.max(0, clock.wallMs() - ageMs) }
   const [, prefix, digits] = /^(offset:)?(\d+)$/.exec(text) ?? []
-  if (digits === undefined) return { kind: 'time', value: requireTime(text) }
+  if (digits === undefined && !/^\d{4}-/.test(text))
+    throw new InvalidInputError(
+      `${text} is not a valid time or offset: expected beginning, end, an offset, an age such as -1h, or ISO 8601, as in 2026-11-21T12:00:00Z`
+    )
+  if (digits === undefined) return { kind: 'time', value: Math.max(0, requireTime(text)) }
   const value = Number(digits)
   if (!Number.isSafeInteger(value)) throw new InvalidInputError(`${text} is too large for an offset or a time`)
   if (prefix !== undefined || value <= SMALL_OFFSET_MAX) return { kind: 'offset', value }

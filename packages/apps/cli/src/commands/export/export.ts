@@ -1,15 +1,7 @@
 import { count, duration, sizeText } from '@gregor/base/format'
-import {
-  Consumer,
-  endOffsets,
-  type FetchPosition,
-  InvalidInputError,
-  partitionText,
-  selectPartitions,
-  type TopicPartition
-} from '@gregor/client'
+import { Consumer, type FetchPosition, partitionText, selectPartitions, type TopicPartition } from '@gregor/client'
 import { CommandError } from '../../errors.ts'
-import { parsePosition, startOffsets } from '../consume/start-offsets.ts'
+import { offsetRanges } from '../consume/start-offsets.ts'
 import { type Destination, type ExportedFile, isFileOf, PartitionFiles } from './partition-files.ts'
 import type { TerminalSession } from '../../terminal-session.ts'
 import type { Report } from '../../report.ts'
@@ -58,18 +50,11 @@ export async function exportTopic(
 }
 
 async function rangesOf(session: TerminalSession, topic: string, options: ExportOptions): Promise<Range[]> {
-  const { from = 'beginning', to = 'end' } = options
   const places = selectPartitions(topic, await session.cluster.topic(topic), options.partition)
-  const [first, last] = await Promise.all([from, to].map((text) => parsePosition(session.cluster, places, text)))
-  // An offset cannot be compared with a time, because which one comes first may vary by partition.
-  if (first!.kind === last!.kind && first!.value > last!.value)
-    throw new InvalidInputError(`--from ${from} is after --to ${to}`)
   const isolation = { readCommitted: options.uncommitted !== true }
-  const starts = await startOffsets(session, places, from, isolation)
-  const limits = await startOffsets(session, places, to, isolation)
-  const ends = await endOffsets(session.cluster, places, isolation)
+  const { starts, ends } = await offsetRanges(session, places, options, isolation)
   return starts
-    .map((start, at) => ({ ...start, ...isolation, endOffset: Math.min(limits[at]!.offset, ends[at]!.offset) }))
+    .map((start, at) => ({ ...start, ...isolation, endOffset: ends[at]!.offset }))
     .filter(({ offset, endOffset }) => offset < endOffset)
 }
 

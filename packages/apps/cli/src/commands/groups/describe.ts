@@ -1,6 +1,8 @@
 import type { ResultOf, Session } from '@gregor/admin'
-import { describeGroup, type GroupMember } from '@gregor/admin/groups'
+import { describeGroup, type GroupMember, type PartitionLag } from '@gregor/admin/groups'
+import { some } from '@gregor/admin/health'
 import { count, duration } from '@gregor/base/format'
+import { partitionText } from '@gregor/client'
 import { list, table } from '../../format/table.ts'
 import type { Report } from '../../report.ts'
 
@@ -13,13 +15,57 @@ export async function describe(session: Session, ids: readonly string[]): Promis
 }
 
 function groupText(group: Group): string {
-  const { id, state, type, protocol, members, partitions, totalLag } = group
+  const { id, state, type, protocol, members, partitions } = group
   const parts = [
-    `${id}: ${state}, ${type}${protocol === '' ? '' : `, ${protocol}`}, ${count(members.length, 'member')}, lag ${totalLag}`
+    `${id}: ${state}, ${type}${protocol === '' ? '' : `, ${protocol}`}, ${count(members.length, 'member')}, ${partitions.length === 0 ? 'no offsets' : `lag ${totalText(group)}`}`
   ]
   if (members.length > 0) parts.push(membersTable(members))
   if (partitions.length > 0) parts.push(partitionsTable(group))
+  const notes = group.type === 'share' ? [] : notesOn(id, group.partitions)
+  if (notes.length > 0) parts.push(notes.join('\n'))
   return parts.join('\n\n')
+}
+
+function totalText({ totalLag, isComplete, isUpperBound }: Group): string {
+  if (isComplete) return `${isUpperBound ? 'up to ' : ''}${totalLag}`
+  return isUpperBound || totalLag === 0 ? 'unknown' : `at least ${totalLag}`
+}
+
+export function notesOn(id: string, partitions: readonly PartitionLag[]): string[] {
+  const note = (matches: (at: PartitionLag) => unknown, text: (names: string) => string): string[] => {
+    const found = partitions.filter(matches)
+    return found.length === 0 ? [] : [text(some(found.map(partitionText)))]
+  }
+  const groupWord = /^\w[\w.-]*$/.test(id) ? id : 'GROUP'
+  const dropped = new Set(partitions.filter((at) => at.isUnsubscribed).map(({ topic }) => topic))
+  return [
+    ...note(
+      (at) => at.endOffset === null && !at.isUnsubscribed,
+      (names) => `No leader responded for ${names}, so the lag there is unknown. Run \`gregor doctor\` to see why.`
+    ),
+    ...note(
+      (at) => at.committedOffset === null && !at.isUpperBound && at.lag,
+      (names) => `No offset has been committed in ${names}. The lag is counted from where the consumer started.`
+    ),
+    ...note(
+      (at) => at.committedOffset === null && at.isUpperBound,
+      (names) =>
+        `No offset has been committed in ${names}. The lag is smaller if the consumer starts at the latest offset.`
+    ),
+    ...note(
+      (at) => at.committedOffset !== null && at.countedFrom !== undefined,
+      (names) => `The committed offset is beyond the end of ${names}, so the consumer applies its auto.offset.reset.`
+    ),
+    ...note(
+      (at) => at.expired,
+      (names) => `Records of ${names} were deleted before the group read them.`
+    ),
+    ...Array.from(
+      dropped,
+      (topic) =>
+        `The group no longer subscribes to ${topic}. To delete these offsets, run \`gregor groups delete-offsets --topic ${topic} ${groupWord}\`.`
+    )
+  ]
 }
 
 function membersTable(members: readonly GroupMember[]): string {
@@ -52,7 +98,8 @@ function partitionsTable(group: Group): string {
     ['topic', 'partition', 'committed', 'end', 'lag', 'behind by', 'member'],
     group.partitions.map(({ endOffset, stableOffset, ...at }) => {
       const end = stableOffset === endOffset ? endOffset : `${endOffset ?? '-'} (stable ${stableOffset ?? '-'})`
-      return [at.topic, at.partition, at.committedOffset, end, at.lag, ageText(at), at.member]
+      const [lag, age] = [at.lag, ageText(at)].map((value) => (at.isUpperBound && value ? `up to ${value}` : value))
+      return [at.topic, at.partition, at.committedOffset, end, lag ?? null, age ?? null, at.member]
     })
   )
 }

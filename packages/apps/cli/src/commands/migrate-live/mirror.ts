@@ -1,13 +1,13 @@
 import { configsOf, resourceText } from '@gregor/admin/configs'
-import { allGroups, type ListedGroup } from '@gregor/admin/groups'
 import { some } from '@gregor/admin/health'
 import { addressText } from '@gregor/base'
 import { count } from '@gregor/base/format'
-import { checked, type Cluster, InvalidInputError, KafkaError } from '@gregor/client'
+import { checked, type Cluster, InvalidInputError } from '@gregor/client'
 import { excludedConfigs, hasOffsets, type KafkaTopic, leftBehind } from './left-behind.ts'
 import { copyName, type MirrorSettings, mirrorFile, positionsTopic, selection } from './mirror-file.ts'
 import { isCaughtUp, progressText } from './progress-text.ts'
-import { mirrorProgress, type Sides } from './progress.ts'
+import { mirrorProgress } from './progress.ts'
+import { groupsOf, type Sides } from './running-groups.ts'
 import type { Report } from '../../report.ts'
 
 export interface MirrorOptions extends Pick<MirrorSettings, 'kafka' | 'gregor'> {
@@ -45,8 +45,8 @@ export async function migrateLive(sides: Sides, options: MirrorOptions): Promise
   const json = { path, file, leftBehind: notes }
   if (!copies.has(positionsTopic)) {
     const taken = topics.map(({ name }) => copyName(name)).filter((name) => copies.has(name))
-    const warning = `These topics already exist in Gregor, so the copied records will be appended to them: ${some(taken)}.`
-    const text = [head, ...(taken.length > 0 ? [warning] : []), left, steps(path)].join('\n\n')
+    const warning = `These topics already exist in Gregor, so the copied records will be appended to them: ${some(taken)}. If a link copies them, do not start MirrorMaker.`
+    const text = [head, ...(taken.length > 0 ? [warning] : []), left, steps(path), linkHint].join('\n\n')
     return { json: { ...json, started: false, caughtUp: false, existingTopics: taken }, text }
   }
   const gregorGroups = await groupsOf(gregor)
@@ -56,6 +56,9 @@ export async function migrateLive(sides: Sides, options: MirrorOptions): Promise
     text: [head, left, progressText(progress)].join('\n\n')
   }
 }
+
+const linkHint =
+  'To keep all offsets and transactions, and to move producers one by one, add --link instead of starting MirrorMaker.'
 
 const steps = (path: string): string => `Next:
 1. Start MirrorMaker, which comes with Kafka: connect-mirror-maker.sh ${path}
@@ -105,10 +108,4 @@ async function topicsOf(kafka: Cluster, isChosen: (name: string) => boolean): Pr
     partitions: counts.get(resource.name)!,
     configs: configs.get(resourceText(resource)) ?? []
   }))
-}
-
-async function groupsOf(cluster: Cluster): Promise<ListedGroup[]> {
-  const { groups, missing } = await allGroups(cluster)
-  if (missing.length > 0) throw new KafkaError(`some groups could not be listed: ${missing.join('; ')}`)
-  return groups
 }

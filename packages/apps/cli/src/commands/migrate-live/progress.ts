@@ -1,9 +1,9 @@
-import type { Session } from '@gregor/admin'
 import { committedOffsets, type ListedGroup, offsetsByPartition } from '@gregor/admin/groups'
-import { type Cluster, type CommittedOffset, partitionText, type TopicPartition } from '@gregor/client'
+import { type CommittedOffset, partitionText, type TopicPartition } from '@gregor/client'
 import type { KafkaTopic } from './left-behind.ts'
 import { copyName, positionsTopic } from './mirror-file.ts'
 import { isNothingLeft, mirrorPositions, offsetMap } from './positions.ts'
+import { hasMembers, type Sides } from './running-groups.ts'
 
 export interface TopicProgress {
   readonly name: string
@@ -26,11 +26,6 @@ export interface GroupProgress {
 export interface Progress {
   readonly topics: readonly TopicProgress[]
   readonly groups: readonly GroupProgress[]
-}
-
-export interface Sides extends Pick<Session, 'pause'> {
-  readonly kafka: Cluster
-  readonly gregor: Cluster
 }
 
 type Offsets = ReadonlyMap<string, number>
@@ -105,8 +100,6 @@ async function groupsProgress(
 }
 
 const copyOf = ({ topic, partition }: TopicPartition): TopicPartition => ({ topic: copyName(topic), partition })
-
-const hasMembers = (state: string): boolean => state !== 'Empty' && state !== 'Dead'
 
 const lagBefore = (ends: Offsets, offsets: readonly CommittedOffset[]): number =>
   offsets.reduce((sum, at) => sum + Math.max(0, (ends.get(partitionText(at)) ?? 0) - at.offset), 0)

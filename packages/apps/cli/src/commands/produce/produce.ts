@@ -4,6 +4,7 @@ import {
   DEFAULT_BATCH_BYTES_MAX,
   holdBack,
   ifAllowed,
+  InvalidInputError,
   LongLineError,
   partitionOfKey,
   Producer,
@@ -11,11 +12,14 @@ import {
 } from '@gregor/client'
 import { CompressionCodec } from '@gregor/protocol'
 import { CommandError, isExpected } from '../../errors.ts'
-import { type LineForm, LineParser } from './record-lines.ts'
+import type { CsvOptions } from '../csv/csv-records.ts'
+import type { RecordEncoder } from '../schemas/record-encoder.ts'
+import { type LineForm, LineParser, type LineRecord } from './record-lines.ts'
 import type { TerminalSession } from '../../terminal-session.ts'
 import type { Report } from '../../report.ts'
 
-export interface ProduceOptions extends LineForm {
+export interface ProduceOptions extends LineForm, CsvOptions {
+  readonly message?: string
   readonly partition?: number
   readonly acks: 'all' | '1' | '0'
   readonly compression: Lowercase<keyof typeof CompressionCodec>
@@ -38,6 +42,7 @@ interface Written {
 
 /** Records with the same key keep their order. */
 export async function produce(session: TerminalSession, topic: string, options: ProduceOptions): Promise<Report> {
+  checkOptions(options)
   const partitions = (await session.cluster.topic(topic)).partitions.length
   checkPartition(topic, options.partition, partitions)
   const written = new Map<number, Written>()
@@ -91,8 +96,35 @@ async function writeLines(session: TerminalSession, writing: Writing): Promise<v
   await producer.flush()
 }
 
-function explained(error: LongLineError, topic: string, { lines, compression }: ProduceOptions): CommandError {
-  if (lines === 'json' || compression !== 'none') return error
+const csvFlags = {
+  separator: '--separator',
+  keyColumn: '--key-column',
+  headerLine: '--header-line',
+  columns: '--columns',
+  ignoreColumn: '--ignore-column',
+  decimalMark: '--decimal-mark'
+} satisfies Record<keyof CsvOptions, string>
+
+/** Rejects options that would have no effect. */
+function checkOptions(options: ProduceOptions): void {
+  const { lines, schema, keySchema, keySeparator, keyColumn } = options
+  const require = (isMet: boolean, message: string): void => {
+    if (!isMet) throw new InvalidInputError(message)
+  }
+  for (const [name, flag] of Object.entries(csvFlags))
+    require(lines === 'csv' || options[name as keyof CsvOptions] === undefined, `${flag} needs --lines csv`)
+  require(lines !== 'csv' || keySeparator === undefined, 'with --lines csv, choose the key with --key-column')
+  require(options.message === undefined || schema !== undefined, '--message needs --schema')
+  require(options.decimalMark === undefined ||
+    (schema ?? keySchema) !==
+      undefined, '--decimal-mark needs --schema; without a schema, every cell is written as text')
+  const hasKeys = lines === 'json' || (keySeparator ?? keyColumn) !== undefined
+  require(keySchema === undefined ||
+    hasKeys, '--key-schema needs keys: add --key-separator, --key-column or --lines json')
+}
+
+function explained(error: LongLineError, topic: string, options: ProduceOptions): CommandError {
+  if (!isStoredAsItIs(options)) return error
   return new CommandError(
     `${error.message}, the max.message.bytes of topic ${topic}; compress it with -z zstd, or raise the limit with \`gregor configs set topic ${topic} max.message.bytes=…\``,
     { cause: error }
@@ -101,11 +133,9 @@ function explained(error: LongLineError, topic: string, { lines, compression }: 
 
 async function* queued(session: TerminalSession, writing: Writing): AsyncGenerator<Block> {
   const { topic, partitions, producer, options } = writing
-  const parser = new LineParser(options)
   // Within one block of input, all keyless records go to the same partition. The next block uses the next partition.
   let sticky = session.clock.wallMs() % partitions
-  for await (const lines of session.lines(lineBytesMax(writing))) {
-    const records = parser.recordsOf(lines, session.clock.wallMs())
+  for await (const records of recordsOf(session, writing)) {
     if (options.lines === 'json') for (const { partition } of records) checkPartition(topic, partition, partitions)
     let bytes = 0
     for (const record of records) {
@@ -117,12 +147,38 @@ async function* queued(session: TerminalSession, writing: Writing): AsyncGenerat
   }
 }
 
+/** Loads the CSV and schema code only if the input needs it. */
+async function* recordsOf(session: TerminalSession, writing: Writing): AsyncGenerator<readonly LineRecord[]> {
+  const { topic, options } = writing
+  const openEncoder = async () =>
+    (await import('../schemas/record-encoder.ts')).RecordEncoder.open(session, topic, options)
+  let encoder: RecordEncoder | undefined =
+    (options.schema ?? options.keySchema) === undefined ? undefined : await openEncoder()
+  const blocks = session.lines(lineBytesMax(writing), options)
+  if (options.lines === 'csv') {
+    const { csvRecords } = await import('../csv/csv-records.ts')
+    for await (const records of csvRecords(session, blocks, { ...options, outlines: encoder?.outlines ?? {} }))
+      yield (await encoder?.encode(records)) ?? records
+    return
+  }
+  const parser = new LineParser(options, session.remark)
+  for await (const lines of blocks) {
+    const records = parser.recordsOf(lines, session.clock.wallMs())
+    if (options.lines === 'json' && records.some(({ keySchema, valueSchema }) => keySchema ?? valueSchema))
+      encoder ??= await openEncoder()
+    yield encoder === undefined ? records : await encoder.encode(records)
+  }
+}
+
+const isStoredAsItIs = ({ lines, compression, schema }: ProduceOptions): boolean =>
+  lines !== 'json' && compression === 'none' && schema === undefined
+
 /**
  * Returns the length of the longest line that could fit in a record. This limit allows input that has no line breaks to
- * be rejected early. With JSON input or compression, the record size is not known until the line is complete.
+ * be rejected early. With JSON input, a schema or compression, the record size is not known until the line is complete.
  */
 function lineBytesMax({ messageBytesMax, options }: Writing): number {
-  return options.lines === 'json' || options.compression !== 'none' ? READ_BYTES_MAX : messageBytesMax
+  return isStoredAsItIs(options) ? messageBytesMax : READ_BYTES_MAX
 }
 
 async function messageBytesMaxOf({ cluster }: TerminalSession, topic: string): Promise<number> {

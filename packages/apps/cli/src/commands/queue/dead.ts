@@ -1,5 +1,5 @@
 import type { Session } from '@gregor/admin'
-import { listDeadLetters } from '@gregor/admin/queues'
+import { listDeadLetters, recordText } from '@gregor/admin/queues'
 import { count } from '@gregor/base/format'
 import type { Report } from '../../report.ts'
 import { lettersTable } from './letter-text.ts'
@@ -20,6 +20,9 @@ export async function listDead(session: Session, group: string, options: DeadOpt
   lines.push(
     `${count(total, 'dead letter')} in ${topic}${total > letters.length ? `, of which ${letters.length} are listed; use --count to list more` : ''}.`
   )
+  const abridged = letters.find(({ error }) => error !== null && /\n.*\n|.{100}/s.test(error))
+  if (abridged !== undefined)
+    lines.push(`To see a complete error, run for example \`gregor why ${recordText(abridged)} --group ${group}\`.`)
   if (!allHaveCopies)
     lines.push(
       'Some dead letters have no copy of their job. Those jobs are lost once retention deletes the original records. Run `gregor queue setup` to enable copies.'

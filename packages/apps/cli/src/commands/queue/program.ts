@@ -7,11 +7,15 @@ export interface JobInput {
   readonly timeLimitMs: number | undefined
 }
 
-export type Ending =
+export type Ending = (
   | { readonly kind: 'exit'; readonly status: number }
   | { readonly kind: 'signal'; readonly signal: string }
   | { readonly kind: 'time-limit' }
   | { readonly kind: 'not-started'; readonly why: string }
+) & {
+  /** The end of the command's standard error. */
+  readonly stderr?: string
+}
 
 export interface Program {
   readonly name: string
@@ -44,3 +48,7 @@ export function endingText(ending: Ending): string {
       return ending.why
   }
 }
+
+/** Returns the error text for the dead letter of a failed job, or undefined if the job succeeded. */
+export const errorTextOf = (ending: Ending): string | undefined =>
+  verdictOf(ending) === 'accept' ? undefined : `${endingText(ending)}\n${ending.stderr ?? ''}`.trimEnd()

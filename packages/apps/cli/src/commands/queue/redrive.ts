@@ -9,6 +9,7 @@ import {
   letterJson,
   partitionsOfQueue,
   recordText,
+  redriveMarker,
   redriven,
   retentionMsOf,
   SourceRecords,
@@ -25,6 +26,7 @@ import {
 } from '@gregor/client'
 import { CompressionCodec } from '@gregor/protocol'
 import type { Report } from '../../report.ts'
+import { chosenLetters } from './chosen-letters.ts'
 import { lettersTable } from './letter-text.ts'
 import { RedriveProgress } from './redrive-progress.ts'
 
@@ -41,7 +43,7 @@ interface Planned {
   readonly letter: DeadLetter
   /** Undefined if the dead letter contains no copy of the job and the original record has been deleted. */
   readonly job: FoundJob | undefined
-  skipped: 'gone' | 'twice' | 'sentBefore' | 'refused' | undefined
+  skipped: 'gone' | 'twice' | 'sentBefore' | 'aborted' | 'refused' | undefined
   /** The retention of the job's topic. It is looked up only if the job is not due yet. */
   readonly retentionMs: number
 }
@@ -57,10 +59,17 @@ interface Totals extends Record<NonNullable<Planned['skipped']> | 'sent', number
 const chunkMax = { letters: 500, bytes: 8 << 20 }
 const SHOWN_MAX = 20
 
-export async function redrive(session: Session, group: string, options: RedriveOptions): Promise<Report> {
+export async function redrive(
+  session: Session,
+  group: string,
+  records: readonly string[],
+  options: RedriveOptions
+): Promise<Report> {
   const deadLetters = await DeadLetterReader.open(session, group)
+  const chosen =
+    records.length === 0 ? undefined : await chosenLetters(deadLetters, new SourceRecords(session), records)
   const executed = options.execute === true
-  const run = new Redrive(session, deadLetters, await RedriveProgress.load(session, deadLetters))
+  const run = new Redrive(session, deadLetters, await RedriveProgress.load(session, deadLetters), chosen)
   const { totals } = run
   try {
     await (executed ? run.execute(options.count ?? Infinity) : run.preview(options.count ?? Infinity))
@@ -69,30 +78,59 @@ export async function redrive(session: Session, group: string, options: RedriveO
     const message = `${error.message} (${count(totals.sent, 'job')} resent before the failure)`
     throw new KafkaError(message, { cause: error })
   }
-  const { sent: jobs, gone, twice, sentBefore, refused, shown } = totals
+  const { sent: jobs, gone, twice, sentBefore, aborted, refused, shown } = totals
   const letters = shown.map((one) => ({ ...letterJson(one.letter, one.job), skipped: one.skipped ?? null }))
   const topics = [...totals.topics]
   return {
-    json: { group, topic: deadLetters.topic, executed, jobs, gone, twice, sentBefore, refused, topics, letters },
+    json: {
+      group,
+      topic: deadLetters.topic,
+      executed,
+      jobs,
+      gone,
+      twice,
+      sentBefore,
+      aborted,
+      refused,
+      topics,
+      letters
+    },
     text:
       shown.length === 0
         ? `Group ${group} has no pending dead letters in ${deadLetters.topic}.`
         : totalsText(totals, { executed, nowMs: session.clock.wallMs() }),
-    healthy: refused === 0
+    healthy: refused === 0 && (chosen === undefined || gone + aborted === 0)
   }
 }
 
 class Redrive {
-  readonly totals: Totals = { sent: 0, gone: 0, twice: 0, sentBefore: 0, refused: 0, topics: new Set(), shown: [] }
+  readonly totals: Totals = {
+    sent: 0,
+    gone: 0,
+    twice: 0,
+    sentBefore: 0,
+    aborted: 0,
+    refused: 0,
+    topics: new Set(),
+    shown: []
+  }
   readonly #session: Session
   readonly #deadLetters: DeadLetterReader
   readonly #progress: RedriveProgress
+  /** If undefined, all pending dead letters are resent. */
+  readonly #chosen: readonly DeadLetter[] | undefined
   readonly #sources: SourceRecords
   readonly #producer: Producer
   readonly #retentions = new Map<string, number>()
   #hasSeenAll = false
 
-  constructor(session: Session, deadLetters: DeadLetterReader, progress: RedriveProgress) {
+  constructor(
+    session: Session,
+    deadLetters: DeadLetterReader,
+    progress: RedriveProgress,
+    chosen?: readonly DeadLetter[]
+  ) {
+    this.#chosen = chosen
     this.#session = session
     this.#deadLetters = deadLetters
     this.#progress = progress
@@ -113,29 +151,60 @@ class Redrive {
       if (this.totals.shown.length === 0) await this.#deadLetters.checkMarking()
       await this.#send(chunk)
       add(this.totals, chunk)
-      // If the dead letter of a rejected job cannot be requeued, stop marking dead letters as resent. Otherwise, later
-      // runs would skip that dead letter. From this point on, the checkpoints are the only record of what was sent.
-      isMarking &&= await this.#requeueRejected(chunk)
-      if (isMarking) await this.#deadLetters.markRedriven(chunk.map(({ letter }) => letter))
+      // Once marking has failed, the checkpoints are the only record of what was sent.
+      isMarking &&= await (this.#chosen === undefined ? this.#markInOrder(chunk) : this.#markEach(chunk))
     }
-    const coversEarlierRuns = this.#deadLetters.checkpoints.length === 0 || (this.#hasSeenAll && !stopping.aborted)
-    if (isMarking && coversEarlierRuns) await this.#progress.finish()
+    if (!isMarking) return
+    const isComplete = this.#hasSeenAll && !stopping.aborted
+    if (isComplete) await this.#deadLetters.skipMarkers()
+    if (isComplete || this.#deadLetters.checkpoints.length === 0) await this.#progress.finish()
+  }
+
+  /** Marks nothing if the dead letter of a rejected job cannot be requeued, because later runs would skip it. */
+  async #markInOrder(chunk: readonly Planned[]): Promise<boolean> {
+    if (!(await this.#requeueRejected(chunk))) return false
+    await this.#deadLetters.markRedriven(chunk.map(({ letter }) => letter))
+    return true
+  }
+
+  /** Returns false if the dead-letter topic does not accept the markers. */
+  async #markEach(chunk: readonly Planned[]): Promise<boolean> {
+    const { clock, remark } = this.#session
+    // A duplicate of a rejected job is marked too. The job remains pending through its first dead letter.
+    const markers = chunk
+      .filter(({ skipped }) => skipped === undefined || skipped === 'sentBefore' || skipped === 'twice')
+      .map(({ letter }) => redriveMarker(letter, clock.wallMs()))
+    if ((await ifAllowed(this.#write(markers)))?.size === 0) return true
+    remark(
+      `cannot write to ${this.#deadLetters.topic}, so the dead letters stay in the list; a later redrive skips them as long as their topic retains the resent jobs`
+    )
+    return false
   }
 
   async *#plan(jobsMax: number): AsyncGenerator<Planned> {
     // If a broker fails while writing a dead letter, the dead letter may be written twice.
     const seen = new Set<string>()
-    for await (const letter of this.#deadLetters.letters({ withRedriven: false })) {
+    for await (const letter of this.#chosen ?? this.#deadLetters.letters({ withRedriven: false })) {
       const job = jobOf(letter, await this.#sources.at(letter.source))
       const name = jobName(recordText(letter.source), job)
       const repeated = this.#progress.sentBefore.has(name) ? 'sentBefore' : seen.has(name) ? 'twice' : undefined
       if (repeated === undefined && seen.size >= jobsMax) return
-      if (repeated === undefined && job !== undefined) seen.add(name)
+      const skipped = repeated ?? (await this.#obstacleOf(letter, job))
+      if (skipped === undefined || skipped === 'refused') seen.add(name)
       const isDelayed = job !== undefined && delayMsOf(job, this.#session.clock.wallMs()) > 0
       const retentionMs = isDelayed ? await this.#retentionMsOf(letter.source.topic) : Infinity
-      yield { letter, job, retentionMs, skipped: repeated ?? (job === undefined ? 'gone' : undefined) }
+      yield { letter, job, retentionMs, skipped }
     }
-    this.#hasSeenAll = true
+    this.#hasSeenAll = this.#chosen === undefined
+  }
+
+  /** A resent job is not transactional, so resending a job of an aborted transaction would commit it for every group. */
+  async #obstacleOf({ source }: DeadLetter, job: FoundJob | undefined): Promise<Planned['skipped']> {
+    if (job === undefined) return 'gone'
+    const transaction = job.from === 'source' ? await this.#sources.uncommittedState(source) : undefined
+    if (transaction !== 'open') return transaction
+    this.totals.rejection ??= `the transaction of ${recordText(source)}, or an earlier one, is still open`
+    return 'refused'
   }
 
   /** The topic may have been deleted, but a preview must still list its jobs. */
@@ -216,6 +285,7 @@ const skipNotes = {
   gone: 'skipped',
   twice: 'skipped: duplicate dead letter',
   sentBefore: 'skipped: sent by an earlier run',
+  aborted: 'skipped: aborted transaction',
   refused: 'refused'
 }
 
@@ -223,8 +293,8 @@ function totalsText(
   totals: Totals,
   { executed, nowMs }: { readonly executed: boolean; readonly nowMs: number }
 ): string {
-  const { sent, gone, twice, sentBefore, refused, topics, shown } = totals
-  const more = sent + gone + twice + sentBefore + refused - shown.length
+  const { sent, gone, twice, sentBefore, aborted, refused, topics, shown } = totals
+  const more = sent + gone + twice + sentBefore + aborted + refused - shown.length
   const noteOf = ({ job, skipped, retentionMs }: Planned): string => {
     if (skipped !== undefined) return skipNotes[skipped]
     return [...(job!.from === 'copy' ? ['from the copy'] : []), ...timeNotes(job!, nowMs, retentionMs)].join(', ')
@@ -240,6 +310,7 @@ function totalsText(
       `${count(sent, 'job')} ${executed ? 'sent' : 'would be sent'} to ${to} again. Every group that reads ${to} gets ${sent === 1 ? 'it' : 'them'}.`,
     gone > 0 &&
       `${count(gone, 'job')} cannot be sent: the original record was deleted, and the dead letter does not contain a copy.`,
+    aborted > 0 && `${count(aborted, 'job')} skipped, because the producer aborted the transaction.`,
     sentBefore > 0 && `${count(sentBefore, 'job')} already sent by an earlier run.`,
     refused > 0 &&
       `${count(refused, 'job')} not sent: ${totals.rejection}. The next run will retry. If a job is too large, first raise the topic's max.message.bytes.`,

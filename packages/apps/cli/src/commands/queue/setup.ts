@@ -1,5 +1,5 @@
 import type { InputOf, Session } from '@gregor/admin'
-import { copyKey, type Queue, queueKeys as keys, setUpQueue } from '@gregor/admin/queues'
+import { copyKey, isolationKey, type Queue, queueKeys as keys, setUpQueue } from '@gregor/admin/queues'
 import { duration } from '@gregor/base/format'
 import type { Report } from '../../report.ts'
 import { withFlags } from './with-flags.ts'
@@ -27,7 +27,8 @@ export async function setup(session: Session, topics: readonly string[], options
     deadLetters: deadLetters === false ? '' : deadLetters
   }
   const json = await setUpQueue.run(session, input).catch(withFlags)
-  const { steps, settings, executed } = json
+  const { steps, settings, executed, warnings } = json
+  for (const warning of warnings) session.remark(warning)
   const note = executed ? [] : ['', 'Nothing was changed. Run the command without --dry-run to apply these settings.']
   return { json, text: [...steps, ...(steps.length > 0 ? [''] : []), settingsText(json, settings), ...note].join('\n') }
 }
@@ -42,9 +43,15 @@ function settingsText({ group, topics }: Queue, values: Values): string {
     ['backoff', backoffText(values)],
     ['order', values[keys.order] === 'key' ? 'by key' : 'none'],
     ['priority', values[keys.priority]?.replaceAll(',', ', ') || 'none'],
+    ['transactions', transactionsText(group, values)],
     ['dead letters', deadLetters ? `${deadLetters}, ${copies} a copy of the job` : 'none (failed jobs are dropped)']
   ] as const
   return [`Queue ${group}`, ...rows.map(([name, text]) => `  ${name.padEnd(14)}${text}`)].join('\n')
+}
+
+function transactionsText(group: string, values: Values): string {
+  if (values[isolationKey] === 'read_committed') return 'only committed jobs run'
+  return `aborted jobs run too; to skip them, run \`gregor configs set group ${group} ${isolationKey}=read_committed\``
 }
 
 function backoffText(values: Values): string {

@@ -9,11 +9,13 @@ import {
   priorityKey,
   type Queue,
   queueArguments,
+  queueKeys,
   queueOf,
   type Settings,
   settingsOf
 } from '@gregor/admin/queues'
 import { count } from '@gregor/base/format'
+import { keepsEveryLock } from '@gregor/config'
 import { ifAllowed, retry, ShareConsumer, unlessFailed } from '@gregor/client'
 import type { Program } from './program.ts'
 import { withFlags } from './with-flags.ts'
@@ -39,9 +41,11 @@ export async function work(
   const priority = settings?.get(priorityKey)?.value?.match(/[^\s,]+/g) ?? []
   const ordering = settings?.get('share.ordering')?.value
   // Always wait for a new leader, because the group config may be unreadable or may change while the worker runs.
-  const newLeaderWaitMs = () => (ordering === 'none' ? 2000 : 30_000)
-  const consumer = new ShareConsumer(session, { ...queue, newLeaderWaitMs })
-  const parts = { ...queue, priority, ordersByKey: ordering === 'key', consumer, program }
+  const keepsLocks = settings === undefined || keepsLocksIn(settings)
+  const newLeaderWaitMs = () => (ordering === 'none' && !keepsLocks ? 2000 : 30_000)
+  const consumer = new ShareConsumer(session, { ...queue, newLeaderWaitMs, keepsEveryLock: () => true })
+  const allowsRenewals = settings?.get('share.renew.acknowledge.enable')?.value === 'true'
+  const parts = { ...queue, priority, ordersByKey: ordering === 'key', allowsRenewals, consumer, program }
   const worker = new Worker(session, { ...parts, isEmpty: () => isEmpty(session, queue) }, options)
   try {
     await consumer.join()
@@ -55,6 +59,12 @@ export async function work(
   if (options.json === true) return { json: { ...queue, ...worker.tally }, text }
   if (options.quiet !== true) session.remark(text)
 }
+
+const keepsLocksIn = (settings: Settings): boolean =>
+  keepsEveryLock({
+    [queueKeys.tries]: Number(settings.get(queueKeys.tries)?.value),
+    [queueKeys.lockMs]: Number(settings.get(queueKeys.lockMs)?.value)
+  })
 
 /** Prints a warning at startup if the group is configured to discard permanently failed jobs. */
 async function warnOfLosses(

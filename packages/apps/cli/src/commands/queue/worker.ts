@@ -10,7 +10,7 @@ import {
   takeByPriority
 } from '@gregor/client'
 import { jobVariables } from './job-variables.ts'
-import { type Ending, endingText, type Program, isNotRunnable, verdictOf } from './program.ts'
+import { type Ending, endingText, errorTextOf, type Program, isNotRunnable, verdictOf } from './program.ts'
 
 /** Durations are in milliseconds. */
 export interface WorkerOptions {
@@ -29,6 +29,8 @@ export interface WorkerParts {
   /** The group's share.topic.priority. */
   readonly priority: readonly string[]
   readonly ordersByKey: boolean
+  /** False if the group's share.renew.acknowledge.enable is false or cannot be read. */
+  readonly allowsRenewals: boolean
   readonly program: Program
   readonly isEmpty: () => Promise<boolean>
 }
@@ -43,6 +45,8 @@ const results = { accept: 'accepted', release: 'released', reject: 'rejected' } 
 const IDLE_CHECK_MS = 500
 /** The number of renewals per lock duration. Renewing this often keeps the lock even if one renewal is late. */
 const RENEWALS_PER_LOCK = 3
+/** Even a long lock is renewed this often, because a new leader waits only briefly for the holders of locks. */
+const RENEWAL_MS_MAX = 5000
 
 /** Acquires only as many jobs as it can run concurrently, and renews their locks while they run. */
 export class Worker {
@@ -132,7 +136,11 @@ export class Worker {
     // Check that the program can be run before releasing the job. Otherwise, a worker with a broken program would
     // acquire the job again.
     this.#checkProgram(ending)
-    this.#report(delivery, { ending, tookMs }, await consumer.acknowledge(delivery.lock, verdictOf(ending)))
+    this.#report(
+      delivery,
+      { ending, tookMs },
+      await consumer.acknowledge(delivery.lock, verdictOf(ending), errorTextOf(ending))
+    )
   }
 
   /** If a lock is lost, the broker can deliver more jobs with the same key. Those jobs wait for the running command. */
@@ -156,14 +164,17 @@ export class Worker {
   /** If the job's lock is lost, the command keeps running, because stopping it halfway would not undo its effects. */
   async #keepLock(delivery: Delivery, ended: AbortSignal): Promise<void> {
     const { pause, remark } = this.#session
+    let wasRefused = false
     for (let { lockMs } = delivery; ;) {
-      await pause(lockMs / RENEWALS_PER_LOCK, ended)
+      await pause(Math.min(lockMs / RENEWALS_PER_LOCK, RENEWAL_MS_MAX), ended)
       if (ended.aborted) return
       const outcome = await this.#parts.consumer.acknowledge(delivery.lock, 'renew')
       if (outcome.status === 'done') ({ lockMs } = outcome)
-      else
+      else if (!wasRefused)
         remark(`${attemptText(delivery)}: its lock was not renewed, so another worker may get the job: ${outcome.why}`)
-      if (outcome.status === 'lost') return
+      wasRefused ||= outcome.status === 'lost'
+      // If renewals are disabled, the lock is still valid, and a later renewal may have to claim it at a new leader.
+      if (wasRefused && this.#parts.allowsRenewals) return
     }
   }
 

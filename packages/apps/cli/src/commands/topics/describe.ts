@@ -19,20 +19,34 @@ function topicText(topic: ResultOf<typeof describeTopic>): string {
   const moves = topic.moves.map((moving) => `\n${moveText(moving)}`).join('')
   const configs = topic.configs.map(({ name, value }) => `${name}=${printable(value ?? '(hidden)')}`).join(' ')
   const tier = topic.tier === null ? '' : `\ntiered: ${sizesText(topic.tier, topic.partitions.length)}`
-  return `${topic.name} (id ${topic.id}), ${count(topic.partitions.length, 'partition')}, ${count(replicas, 'replica')}
+  const mirror =
+    topic.mirror === undefined ? '' : `\nread-only mirror of link ${topic.mirror.link}: ${topic.mirror.state}`
+  return `${topic.name} (id ${topic.id}), ${count(topic.partitions.length, 'partition')}, ${count(replicas, 'replica')}${mirror}
 configs: ${configs || 'all defaults'}${tier}
+size: ${totalText(topic.partitions)}
 ${table(
-  ['partition', 'leader', 'epoch', 'replicas', 'isr', 'elr', 'offline'],
-  topic.partitions.map(({ partition, leader, leaderEpoch, replicas: all, isr, elr, offline }) => [
+  ['partition', 'leader', 'epoch', 'replicas', 'isr', 'elr', 'offline', 'start', 'end', 'size'],
+  topic.partitions.map(({ partition, leader, leaderEpoch, replicas: all, isr, elr, offline, ...extent }) => [
     partition,
     leader < 0 ? 'none' : String(leader),
     leaderEpoch,
     list(all),
     list(isr),
     list(elr ?? []),
-    list(offline)
+    list(offline),
+    extent.startOffset,
+    extent.endOffset,
+    extent.sizeBytes === null ? null : sizeText(extent.sizeBytes)
   ])
 )}${moves}`
+}
+
+export function totalText(partitions: readonly { readonly sizeBytes: number | null }[]): string {
+  const sizes = partitions.flatMap(({ sizeBytes }) => sizeBytes ?? [])
+  if (sizes.length === 0) return 'unknown (no leader responded, or the user lacks Describe on the cluster)'
+  const total = `${sizeText(sizes.reduce((sum, bytes) => sum + bytes, 0))} on the leaders`
+  const missing = partitions.length - sizes.length
+  return missing === 0 ? total : `at least ${total} (unknown for ${count(missing, 'partition')})`
 }
 
 export function sizesText({ partitions, missing }: TierState, partitionCount: number): string {

@@ -31,9 +31,12 @@ function reportOf(json: Pick<Queue, 'findings' | 'missing'>, lines: readonly str
   return { json, text: [...lines, ...gaps, ...advice].join('\n'), healthy }
 }
 
-function queueLines({ group, members, partitions, offsetReset }: Queue): string[] {
-  const head = `group ${group}: ${count(members.length, 'worker')}, ${count(totalLag(partitions), 'record')} not done`
-  if (partitions.length === 0) return [head, 'No worker of the group has fetched yet.']
+function queueLines({ group, members, partitions, offsetReset, findings }: Queue): string[] {
+  const hasProblem = findings.some(({ level }) => level === 'problem')
+  const isKnown = !hasProblem || (partitions.length > 0 && partitions.every(({ lag }) => lag !== null))
+  const unfinished = isKnown ? count(totalLag(partitions), 'record') : 'an unknown number of records'
+  const head = `group ${group}: ${count(members.length, 'worker')}, ${unfinished} not done`
+  if (partitions.length === 0) return hasProblem ? [head] : [head, 'No worker of the group has fetched yet.']
   const rows = partitions.map((at) => {
     const { acquired, available, scheduled, backoff, blocked, archiving } = at.report?.counts ?? {}
     return [partitionText(at), at.startOffset, at.lag, acquired, available, scheduled, backoff, blocked, archiving]
@@ -46,7 +49,7 @@ function queueLines({ group, members, partitions, offsetReset }: Queue): string[
     .flatMap((at) => at.report ?? [])
     .filter(({ startOffset, endOffset }) => startOffset >= 0 && startOffset < endOffset)
   const lines = [head, table(heads, rows), ...oldest.slice(0, EXPLAINED_MAX).map(oldestText)]
-  if (offsetReset === 'latest' && totalLag(partitions) === 0)
+  if (offsetReset === 'latest' && isKnown && totalLag(partitions) === 0)
     lines.push(
       'The group has share.auto.offset.reset=latest, so it skips records that were written before its first worker joined.'
     )

@@ -14,7 +14,7 @@ const keysAndValues = (records: ReturnType<typeof parse>) =>
 
 describe('parsing text lines', () => {
   test('splits a line into key and value at the first separator, and adds the headers', () => {
-    expect(text('a=b')[0]).toEqual({ key: null, value: Buffer.from('a=b'), headers: [], timestamp: nowMs })
+    expect(text('a=b')[0]).toEqual({ key: null, value: Buffer.from('a=b'), headers: [], timestamp: nowMs, line: 1 })
     const record = text('a=b=c', { keySeparator: '=', header: [['h', 'x']] })[0]!
     expect(record).toMatchObject({ key: Buffer.from('a'), value: Buffer.from('b=c') })
     expect(record.headers).toEqual([{ key: 'h', value: Buffer.from('x') }])
@@ -55,7 +55,8 @@ describe('parsing JSON lines', () => {
       key: Buffer.from('k'),
       value: Buffer.from('{"a":1}'),
       headers: [{ key: 'h', value: Buffer.from([0, 255]) }],
-      timestamp: 5
+      timestamp: 5,
+      line: 1
     })
     expect(json('{}')[0]!).toMatchObject({ key: null, value: null, timestamp: nowMs })
   })

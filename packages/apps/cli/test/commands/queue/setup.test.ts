@@ -17,3 +17,11 @@ test.each([
   jest.spyOn(setUpQueue, 'run').mockRejectedValue(error)
   await expect(setup({} as Session, ['jobs'], {})).rejects.toMatchObject({ name: error.name, message })
 })
+
+test('prints the checks that could not be made', async () => {
+  const result = { group: 'jobs', topics: ['jobs'], executed: true, steps: [], changed: {}, settings: {} }
+  jest.spyOn(setUpQueue, 'run').mockResolvedValue({ ...result, warnings: ['the limit was not checked'] })
+  const remarks: string[] = []
+  await setup({ remark: (text: string) => void remarks.push(text) } as Session, ['jobs'], {})
+  expect(remarks).toEqual(['the limit was not checked'])
+})

@@ -1,5 +1,5 @@
+import { pause } from '@gregor/base'
 import { describe, expect, test } from '@jest/globals'
-import { pause } from '@gregor/http'
 import { ManualTime } from '../../../../../../test/support/manual-time.ts'
 import type { Delivery, Outcome } from '../../../../../clients/client/src/share/deliveries.ts'
 import type { Ending } from '../../../src/commands/queue/program.ts'
@@ -15,7 +15,7 @@ const lockMs = 3000
 const exit = (status: number): Ending => ({ kind: 'exit', status })
 
 /** Creates a worker on a queue that delivers each job once. Only `pass` advances the clock. */
-function working(jobs: readonly Job[], options: Partial<WorkerOptions> = {}) {
+function working(jobs: readonly Job[], options: Partial<WorkerOptions> = {}, allowsRenewals = true) {
   const time = new ManualTime()
   const stop = new AbortController()
   const queue = {
@@ -33,6 +33,7 @@ function working(jobs: readonly Job[], options: Partial<WorkerOptions> = {}) {
     topics: ['jobs'],
     priority: [],
     ordersByKey: true,
+    allowsRenewals,
     consumer: {
       get seesAll() {
         return queue.seesAll
@@ -140,6 +141,14 @@ describe('Worker', () => {
     expect(queue.end).toBeUndefined()
     await pass(100)
     expect(queue).toMatchObject({ taken: 1, said: ['renew 0', 'renew 0', 'renew 0', 'accept 0'], end: 'ended' })
+  })
+
+  test('keeps trying to renew if renewals are disabled, so that it can claim its lock at a new leader', async () => {
+    const { queue, pass } = working([{ ms: 3500 }], { quiet: true }, false)
+    queue.outcomeOf = () => ({ status: 'lost', why: 'renewals are disabled' })
+    await pass(3400)
+    expect(queue.said).toEqual(['renew 0', 'renew 0', 'renew 0'])
+    expect(queue.remarks).toEqual([expect.stringContaining('its lock was not renewed')])
   })
 
   test('reports a lost lock, and does not count the job as completed', async () => {

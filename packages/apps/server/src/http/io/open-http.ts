@@ -10,7 +10,7 @@ import { services } from '../../services/table.ts'
 import { version } from '../../version.ts'
 import type { Wiring } from '../wiring.ts'
 
-interface Surroundings extends Omit<Wiring, 'http'> {
+interface Surroundings extends Omit<Wiring, 'http' | 'metadataDir'> {
   readonly config: NodeConfig
   readonly tls: NodeTls
 }
@@ -32,7 +32,8 @@ export async function openHttp(parts: HttpParts, { config, tls, ...wiring }: Sur
     streamsMax: Math.min(STREAMS_MAX, Math.floor(connectionsMax / 2)),
     // Routes are loaded lazily, because a broker that only handles relayed Kafka requests does not need them.
     loadRoutes: async () => {
-      const loading = services.map((each) => each.operations({ ...wiring, http: () => service.node }))
+      const whole = { ...wiring, http: () => service.node, metadataDir: () => config.metadataDir }
+      const loading = services.map((each) => each.operations(whole))
       return (await Promise.all(loading)).flat()
     }
   })

@@ -1,0 +1,53 @@
+import { err, ok, type Result } from '@gregor/base'
+
+export type DecimalMark = 'point' | 'comma'
+
+/** Digits may be grouped in threes, or in the Indian way (12,34,567). */
+const notation = (mark: string, group: string): RegExp =>
+  new RegExp(
+    String.raw`^([+-]?)(\d*|[1-9]\d{0,2}([${group}'’\s])(?:\d{2,3}\3)*\d{3})(?:[${mark}](\d+))?(e[+-]?\d{1,3})?$`,
+    'i'
+  )
+const notations = { point: notation('.', ','), comma: notation(',', '.') }
+
+/** Returns the number in JSON's notation, with all its digits. */
+function read(cell: string, mark: DecimalMark): string | undefined {
+  const [, sign, whole = '', , fraction, exponent = ''] = notations[mark].exec(cell.replace('−', '-')) ?? []
+  if (whole === '' && fraction === undefined) return undefined
+  const digits = whole.replaceAll(/\D/g, '').replace(/^0+/, '') || '0'
+  return `${sign === '-' ? '-' : ''}${digits}${fraction === undefined ? '' : `.${fraction}`}${exponent}`
+}
+
+/** Reads the numbers of one file. `1.234` and `1,234` are read only if the file's decimal mark is known. */
+export class NumberReader {
+  #mark: DecimalMark | undefined
+  readonly #separator: string
+
+  constructor(separator: string, mark: DecimalMark | undefined) {
+    this.#separator = separator
+    this.#mark = mark
+  }
+
+  get knowsMark(): boolean {
+    return this.#mark !== undefined
+  }
+
+  /** The first number that is valid with only one of the marks determines the file's mark. */
+  learnFrom(cell: string): void {
+    if (this.knowsMark || !/[.,]/.test(cell)) return
+    const [point, comma] = [read(cell, 'point'), read(cell, 'comma')]
+    if ((point === undefined) !== (comma === undefined)) this.#mark = point === undefined ? 'comma' : 'point'
+    // Spreadsheets use the comma as a separator only where the point is the decimal mark.
+    else if (point !== undefined && this.#separator === ',' && cell.includes('.')) this.#mark = 'point'
+  }
+
+  read(cell: string): Result<string, string> {
+    if (/^-?[1-9]\d*$/.test(cell)) return ok(cell)
+    const mark = this.#mark ?? 'point'
+    const [number, other] = [read(cell, mark), read(cell, mark === 'point' ? 'comma' : 'point')]
+    if (number === undefined)
+      return err(other === undefined ? 'is not a number' : `is not a number in a file that has a decimal ${mark}`)
+    if (this.knowsMark || other === undefined || other === number) return ok(number)
+    return err(`could be ${number} or ${other}; add --decimal-mark point or --decimal-mark comma`)
+  }
+}

@@ -1,0 +1,116 @@
+import type { ResultOf, Session } from '@gregor/admin'
+import { failOverLink, promoteLink, reverseLink } from '@gregor/admin/links'
+import { groupBy } from '@gregor/base'
+import { count, duration, time } from '@gregor/base/format'
+import { bullets, table } from '../../format/table.ts'
+import type { Report } from '../../report.ts'
+import { type ChangeOptions, changeReport, namesText, selection, type SourceOptions, topicsText } from './shared.ts'
+
+type Failover = ResultOf<typeof failOverLink>
+
+const nothingToDo = (name: string): string =>
+  `None of these topics is a read-only mirror. \`gregor link status ${name}\` shows their states.`
+
+const wayBack = (name: string): string =>
+  `If the old source is a Gregor cluster, \`gregor link reverse ${name}\` there makes it a mirror of this cluster.`
+
+export async function promote(
+  session: Session,
+  name: string,
+  topics: string[],
+  options: ChangeOptions & { readonly fence?: boolean; readonly wait?: number }
+): Promise<Report> {
+  const input = { ...selection(name, topics, options), fence: options.fence, waitMs: options.wait }
+  const json = await promoteLink.run(session, input)
+  if (json.topics.length === 0) return changeReport(json, nothingToDo(name))
+  if (json.dryRun) return changeReport(json, `Link ${name} has caught up, and would promote ${topicsText(json)}.`)
+  return changeReport(
+    json,
+    `Promoted ${topicsText(json)}. This cluster has all of the source's records, and accepts writes.`,
+    json.fenced ? 'The source now denies Write on these topics to everyone except super users.' : '',
+    `Point the clients of these topics at this cluster. ${wayBack(name)}`
+  )
+}
+
+export async function failover(
+  session: Session,
+  name: string,
+  topics: string[],
+  options: ChangeOptions
+): Promise<Report> {
+  const json = await failOverLink.run(session, selection(name, topics, options))
+  if (json.topics.length === 0) return changeReport(json, nothingToDo(name))
+  const { dryRun } = json
+  return changeReport(
+    json,
+    dryRun
+      ? `Link ${name} can fail over ${topicsText(json)}.`
+      : `Failed over ${topicsText(json)}. This cluster accepts writes.`,
+    lossText(json),
+    ...transactionLines(json),
+    dryRun
+      ? ''
+      : `Point the clients of these topics at this cluster. ${wayBack(name)} It first saves the records that are missing here.`
+  )
+}
+
+function lossText({ lostSeconds, completeUntilMs }: Failover): string {
+  if (lostSeconds === null || completeUntilMs === null) return 'Recovery point: unknown.'
+  return `Recovery point: ${duration(lostSeconds * 1000)}. Records that the source accepted after ${time(completeUntilMs)} may be lost.`
+}
+
+function transactionLines({ transactions, dryRun }: Failover): string[] {
+  if (transactions.length === 0) return []
+  // Torn transactions come first, because the list may be shortened.
+  const lines = transactions
+    .toSorted((a, b) => b.committedIn.length - a.committedIn.length)
+    .map(({ producerId, producerEpoch, abortedIn, committedIn }) => {
+      const torn = committedIn.length === 0 ? '' : `, but COMMITTED in ${namesText(committedIn)}`
+      return `producer ${producerId} (epoch ${producerEpoch}): aborted in ${namesText(abortedIn)}${torn}`
+    })
+  return [
+    `The failover ${dryRun ? 'would abort' : 'aborts'} ${count(lines.length, 'open transaction')}:`,
+    ...bullets(lines)
+  ]
+}
+
+export async function reverse(
+  session: Session,
+  name: string,
+  topics: string[],
+  options: SourceOptions
+): Promise<Report> {
+  const { source: bootstrap, client, rate: bytesPerSecond } = options
+  const json = await reverseLink.run(session, {
+    ...selection(name, topics, options),
+    bootstrap,
+    client,
+    bytesPerSecond
+  })
+  if (json.topics.length === 0) return changeReport(json, `These topics are already mirrors of link ${name}.`)
+  const rows = Array.from(
+    groupBy(json.diverged, ({ topic }) => topic),
+    ([topic, partitions]) => {
+      const records = partitions.reduce((sum, one) => sum + one.records, 0)
+      return [
+        topic,
+        partitions.every(({ isExact }) => isExact) ? String(records) : `up to ${records}`,
+        `${topic}.diverged`
+      ]
+    }
+  )
+  const what = `${topicsText(json)} from cluster ${json.sourceClusterId}`
+  return changeReport(
+    json,
+    json.dryRun
+      ? `Link ${name} would copy ${what}.`
+      : `Link ${name} now copies ${what}. The topics are read-only here.`,
+    ...(rows.length === 0
+      ? ['No records have diverged.']
+      : [
+          'Only this cluster has the following records. They are saved before the logs are cut:',
+          table(['topic', 'records', 'saved to'], rows)
+        ]),
+    json.dryRun ? '' : `To move the clients back, stop the producers and run \`gregor link promote ${name}\` here.`
+  )
+}

@@ -1,0 +1,54 @@
+import { asSentence } from '@gregor/admin/links'
+import { count, printable } from '@gregor/base/format'
+import type { Report } from '../../report.ts'
+
+export interface ChangeOptions {
+  readonly dryRun?: boolean
+  readonly exclude?: readonly string[]
+}
+
+export interface SourceOptions extends ChangeOptions {
+  readonly source?: readonly string[]
+  readonly client?: string
+  readonly rate?: number
+}
+
+interface Problem {
+  readonly message: string
+  readonly nextStep: string
+}
+
+interface Result {
+  readonly dryRun: boolean
+  readonly topics: readonly string[]
+  readonly warnings: readonly Problem[]
+}
+
+const NAMES_MAX = 8
+
+/** Topics may be separated by spaces or by commas. */
+export const selection = (name: string, topics: readonly string[], { dryRun, exclude }: ChangeOptions) => ({
+  name,
+  dryRun,
+  topics: topics.length === 0 ? undefined : topics.flatMap((text) => text.split(',')),
+  excludedTopics: exclude
+})
+
+export function namesText(names: readonly string[]): string {
+  const more = names.length - NAMES_MAX
+  return printable(`${names.slice(0, NAMES_MAX).join(', ')}${more > 0 ? ` and ${more} more` : ''}`)
+}
+
+/** Returns text like `2 topics (orders, payments)`. */
+export const topicsText = ({ topics }: Pick<Result, 'topics'>): string =>
+  `${count(topics.length, 'topic')}${topics.length === 0 ? '' : ` (${namesText(topics)})`}`
+
+export const problemText = ({ message, nextStep }: Problem): string =>
+  `${printable(asSentence(message))}\n  ${printable(nextStep)}`
+
+/** Adds the warnings, and the remark that a dry run has changed nothing. Empty lines are left out. */
+export function changeReport(json: Result, ...lines: readonly string[]): Report {
+  const warnings = json.warnings.map((warning) => `warning: ${problemText(warning)}`)
+  const all = [...lines, ...warnings, json.dryRun ? 'This was a dry run. Nothing was changed.' : '']
+  return { json, text: all.filter((line) => line !== '').join('\n') }
+}

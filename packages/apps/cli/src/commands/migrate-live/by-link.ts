@@ -1,0 +1,102 @@
+import type { ResultOf, Session } from '@gregor/admin'
+import { createLink, describeLinks } from '@gregor/admin/links'
+import { type Cluster, InvalidInputError } from '@gregor/client'
+import { table } from '../../format/table.ts'
+import type { Report } from '../../report.ts'
+import { changeReport, topicsText } from '../link/shared.ts'
+import { linkText } from '../link/status.ts'
+import { type RunningGroup, runningGroups } from './running-groups.ts'
+
+type LinkStatus = ResultOf<typeof describeLinks>['links'][number]
+
+export interface LinkOptions {
+  readonly name: string
+  readonly bootstrap: readonly string[]
+  /** The entry of the brokers' `gregor.link.clients`. */
+  readonly client: string | undefined
+  readonly dryRun: boolean
+}
+
+/** Clients may move once new records and group offsets take less than this to arrive in Gregor. */
+const CAUGHT_UP_SECONDS = 5
+
+/** Creates a link that forwards writes, or reports its progress if it exists. Either way, tells the user the next step. */
+export async function migrateByLink(session: Session, kafka: Cluster, options: LinkOptions): Promise<Report> {
+  const { name } = options
+  const link = (await describeLinks.run(session, {})).links.find((found) => found.name === name)
+  if (link === undefined) return start(session, options)
+  const { clusterId } = await kafka.metadata([])
+  if (link.sourceClusterId !== clusterId)
+    throw new InvalidInputError(
+      `link ${name} copies from cluster ${link.sourceClusterId}, but --from is cluster ${clusterId}; choose another name with --link NAME`
+    )
+  const groups = await runningGroups({ kafka, gregor: session.cluster, pause: session.pause })
+  const stage = stageOf(link)
+  const rows = groups.map((group) => [group.id, groupStep(group, stage)])
+  const parts = [
+    linkText(link, false),
+    ...(rows.length > 0 ? [table(['group', 'next'], rows)] : []),
+    steps(link, stage)
+  ]
+  return {
+    json: { link: name, stage, caughtUp: stage !== 'copying', status: link, groups },
+    text: parts.join('\n\n'),
+    healthy: link.healthy
+  }
+}
+
+async function start(session: Session, { name, bootstrap, client, dryRun }: LinkOptions): Promise<Report> {
+  const created = await createLink.run(session, { name, bootstrap, client, dryRun, forwardsWrites: true })
+  const { text } = changeReport(
+    created,
+    `Link ${name} ${dryRun ? 'would copy' : 'copies'} ${topicsText(created)} from Kafka, with the same offsets.`,
+    'It also copies topic configs, ACLs, schemas and group offsets, and forwards writes to Kafka until you promote it.',
+    'Passwords, quotas, and broker and group configs are not copied. Set them in Gregor before you move the clients.',
+    dryRun ? '' : '\nNext: run this command again to see the progress.'
+  )
+  return { json: { ...created, stage: dryRun ? 'dry-run' : 'created', caughtUp: false }, text }
+}
+
+type Stage = 'copying' | 'moving' | 'promoted'
+
+const isRecent = (ageSeconds: number | null): boolean => (ageSeconds ?? Infinity) < CAUGHT_UP_SECONDS
+const hasRecords = (link: LinkStatus): boolean => link.mirrors.length === 0 || isRecent(link.recoveryPointSeconds)
+/** An open transaction delays the offsets, and a group that moved without them would skip or repeat records. */
+const hasOffsets = (link: LinkStatus): boolean => !link.copiesGroups || isRecent(link.offsetsAgeSeconds)
+
+function stageOf(link: LinkStatus): Stage {
+  const { state, healthy } = link
+  if (state === 'ended') return 'promoted'
+  return state === 'running' && healthy && hasRecords(link) && hasOffsets(link) ? 'moving' : 'copying'
+}
+
+function groupStep({ runsInKafka, runsInGregor }: RunningGroup, stage: Stage): string {
+  if (runsInGregor) return runsInKafka ? 'running in both clusters: stop it in one' : 'has moved'
+  return stage === 'copying' ? 'leave it in Kafka for now' : 'stop it in Kafka, and start it in Gregor'
+}
+
+function steps(link: LinkStatus, stage: Stage): string {
+  const { name, healthy, state, forwardsWrites } = link
+  if (stage === 'promoted')
+    return `Gregor now stores all new records. Next:
+1. Start the remaining clients in Gregor. Gregor does not copy anything that is still written to Kafka.
+2. Run \`gregor link delete ${name}\`, and shut down Kafka.`
+  if (state === 'paused') return `Next: run \`gregor link resume ${name}\`.`
+  if (stage === 'copying' && healthy && hasRecords(link))
+    return 'Next: wait for the group offsets, which an open transaction in Kafka can delay, and run this command again.'
+  if (stage === 'copying')
+    return `Next: ${healthy ? 'wait until the link has caught up' : 'resolve what is listed above'}, and run this command again.`
+  const producers = forwardsWrites
+    ? [
+        'Point the producers at Gregor, one by one. Gregor forwards their records to Kafka.',
+        'Stop the producers that use transactions, including exactly-once Streams applications.'
+      ]
+    : ['Stop the producers. This link does not forward writes.']
+  const all = [
+    'Move each consumer group: stop all of its members in Kafka, wait 5 seconds, and start them in Gregor if this command still shows these steps.',
+    ...producers,
+    `Run \`gregor link promote ${name}\`. If anything still writes directly to Kafka, it says so and changes nothing.`,
+    'Start the stopped producers in Gregor.'
+  ]
+  return `The link has caught up. Next:\n${all.map((step, index) => `${index + 1}. ${step}`).join('\n')}`
+}

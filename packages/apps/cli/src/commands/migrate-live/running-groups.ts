@@ -1,0 +1,45 @@
+import type { Session } from '@gregor/admin'
+import { allGroups, type ListedGroup } from '@gregor/admin/groups'
+import { checked, type Cluster, KafkaError } from '@gregor/client'
+import { DescribeGroupsApi } from '@gregor/protocol/messages/describe-groups'
+
+export interface Sides extends Pick<Session, 'pause'> {
+  readonly kafka: Cluster
+  readonly gregor: Cluster
+}
+
+export interface RunningGroup {
+  readonly id: string
+  readonly runsInKafka: boolean
+  readonly runsInGregor: boolean
+}
+
+export const hasMembers = (state: string): boolean => state !== 'Empty' && state !== 'Dead'
+
+export async function groupsOf(cluster: Cluster): Promise<ListedGroup[]> {
+  const { groups, missing } = await allGroups(cluster)
+  if (missing.length > 0) throw new KafkaError(`some groups could not be listed: ${missing.join('; ')}`)
+  return groups
+}
+
+/** Returns the groups that have members in either cluster. */
+export async function runningGroups({ kafka, gregor, pause }: Sides): Promise<RunningGroup[]> {
+  const [inKafka, inGregor] = await Promise.all([runningIn(kafka, pause), runningIn(gregor, pause)])
+  const ids = [...new Set([...inKafka, ...inGregor])].toSorted()
+  return ids.map((id) => ({ id, runsInKafka: inKafka.has(id), runsInGregor: inGregor.has(id) }))
+}
+
+async function runningIn(cluster: Cluster, pause: Sides['pause']): Promise<ReadonlySet<string>> {
+  const running = new Set<string>()
+  for (const { id, state } of await groupsOf(cluster))
+    if (hasMembers(state || (await describedState(cluster, id, pause)))) running.add(id)
+  return running
+}
+
+/** Before Kafka 2.6, ListGroups returns no states (KIP-518). */
+async function describedState(cluster: Cluster, id: string, pause: Sides['pause']): Promise<string> {
+  const coordinator = await cluster.coordinator(id, pause)
+  const { groups } = await coordinator.request(DescribeGroupsApi, { groups: [id], includeAuthorizedOperations: false })
+  checked(groups[0]!.errorCode, `group ${id}`)
+  return groups[0]!.groupState
+}

@@ -1,0 +1,99 @@
+import { isUtf8 } from 'node:buffer'
+import { printable } from '@gregor/base/format'
+import { inUtf8, splitLines } from '@gregor/client'
+import { CommandError } from '../../errors.ts'
+
+export interface InputForm {
+  readonly lines: 'text' | 'json' | 'csv'
+  /** The encoding of input that has no byte-order mark. By default, the bytes are not converted. */
+  readonly encoding?: string
+}
+
+interface Reading extends InputForm {
+  readonly bytesMax: number
+  readonly remark: (line: string) => void
+}
+
+const LINE_FEED = 0x0a
+const CARRIAGE_RETURN = 0x0d
+/** If this much input has no line feed, its carriage returns may be line ends. */
+const FIRST_LINE_BYTES_MAX = 1 << 20
+
+/** Splits the input into lines, whichever system saved it. */
+export function inputLines(input: AsyncIterable<Buffer>, reading: Reading): AsyncGenerator<readonly Buffer[]> {
+  const text = inUtf8(input, reading.encoding)
+  return splitLines(withLineFeeds(text, reading), reading.bytesMax)
+}
+
+/**
+ * In CSV, every carriage return ends a line. In other input, a carriage return may be data, so it ends a line only in
+ * text that has no line feeds. Waiting for the first line feed delays nothing, because no line is complete before it.
+ */
+async function* withLineFeeds(input: AsyncIterable<Buffer>, reading: Reading): AsyncGenerator<Buffer> {
+  let head: Buffer[] | undefined = []
+  let headBytes = 0
+  let convert = (chunk: Buffer): Buffer => chunk
+  const begin = (start: Buffer): Buffer => {
+    checkFormat(start, reading)
+    const hasOnlyReturns = !start.includes(LINE_FEED) && start.subarray(0, -1).includes(CARRIAGE_RETURN)
+    // oxlint-disable-next-line no-control-regex
+    const isMacText = hasOnlyReturns && !/[\0-\b\u000e-\u001a]/.test(start.toString('latin1'))
+    if (isMacText && reading.lines === 'text')
+      reading.remark(
+        'the input has no line feeds, so each carriage return ends a line; to keep carriage returns in a record, end the record with a line feed'
+      )
+    if (isMacText || reading.lines === 'csv') convert = returnReplacer()
+    return convert(start)
+  }
+  for await (const chunk of input) {
+    if (head === undefined) yield convert(chunk)
+    else {
+      head.push(chunk)
+      headBytes += chunk.length
+      if (!chunk.includes(LINE_FEED) && headBytes <= Math.min(reading.bytesMax, FIRST_LINE_BYTES_MAX)) continue
+      yield begin(Buffer.concat(head))
+      head = undefined
+    }
+  }
+  if (head !== undefined) yield begin(Buffer.concat(head))
+}
+
+function returnReplacer(): (chunk: Buffer) => Buffer {
+  let endedWithReturn = false
+  return (chunk) => {
+    if (chunk.length === 0) return chunk
+    const rest = endedWithReturn && chunk[0] === LINE_FEED ? chunk.subarray(1) : chunk
+    endedWithReturn = chunk.at(-1) === CARRIAGE_RETURN
+    return rest.includes(CARRIAGE_RETURN)
+      ? Buffer.from(rest.toString('latin1').replaceAll(/\r\n?/g, '\n'), 'latin1')
+      : rest
+  }
+}
+
+const signatures: readonly (readonly [hex: string, problem: string])[] = [
+  ['504b0304', 'the input is a workbook (.xlsx or .ods) or a ZIP file; save the sheet as "CSV UTF-8"'],
+  ['d0cf11e0', 'the input is an Excel workbook (.xls); save the sheet as "CSV UTF-8"'],
+  ['1f8b08', 'the input is compressed with gzip; pipe it through gunzip']
+]
+
+/** Text lines may contain any bytes, so they only cause a remark. */
+function checkFormat(start: Buffer, { lines, remark }: Reading): void {
+  const hex = start.toString('hex', 0, 32)
+  const utf16 = /^(?:(?!00)..00){3}/.test(hex) ? 'utf-16le' : /^(?:00(?!00)..){3}/.test(hex) ? 'utf-16be' : undefined
+  const problem =
+    utf16 === undefined
+      ? signatures.find(([signature]) => hex.startsWith(signature))?.[1]
+      : `the input looks like UTF-16 without a byte-order mark; if it is, add --encoding ${utf16}`
+  if (problem === undefined) return
+  if (lines !== 'text') throw new CommandError(problem)
+  remark(problem)
+}
+
+/** Shows how Windows-1252 would read the line, so that the user can see whether that is the right encoding. */
+export function encodingAdvice(line: Buffer): string {
+  const words = line.toString('latin1').match(/[a-z]{0,20}[\u0080-\u00ff][a-z\u0080-\u00ff]{0,20}/gi) ?? []
+  const bytes = words.map((word) => Buffer.from(word, 'latin1')).find((word) => !isUtf8(word))
+  // Without `stream`, some versions of Node decode Windows-1252 as ISO 8859-1.
+  const word = printable(new TextDecoder('windows-1252').decode(bytes, { stream: true }))
+  return `if "${word}" is spelled correctly, add --encoding windows-1252, and otherwise name the right encoding`
+}

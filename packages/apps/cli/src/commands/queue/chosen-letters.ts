@@ -1,0 +1,55 @@
+import {
+  type DeadLetter,
+  type DeadLetterReader,
+  jobName,
+  jobOf,
+  recordText,
+  type SourceRecords
+} from '@gregor/admin/queues'
+import { InvalidInputError, KafkaError } from '@gregor/client'
+
+type Reader = Pick<DeadLetterReader, 'group' | 'topic' | 'letters' | 'wasRedriven'>
+
+/**
+ * Returns all pending dead letters of the named jobs, grouped by job. A job can have duplicate dead letters, and a later
+ * redrive would send the job again if one of them stayed pending.
+ */
+export async function chosenLetters(
+  reader: Reader,
+  sources: Pick<SourceRecords, 'at'>,
+  names: readonly string[]
+): Promise<DeadLetter[]> {
+  const jobNameOf = async (letter: DeadLetter): Promise<string> =>
+    jobName(recordText(letter.source), jobOf(letter, await sources.at(letter.source)))
+  const named = await namedLetters(reader, names)
+  const origins = new Set(named.map(({ source }) => recordText(source)))
+  const byJob = new Map<string, DeadLetter[]>()
+  for (const letter of named) byJob.set(await jobNameOf(letter), [])
+  for await (const letter of reader.letters({ withRedriven: false }))
+    if (origins.has(recordText(letter.source))) byJob.get(await jobNameOf(letter))?.push(letter)
+  return [...byJob.values()].flat()
+}
+
+/**
+ * Returns the pending dead letters with the given names. A name is the position of a job or of its dead letter. Throws
+ * if any name has no pending dead letter, so that a typo does not cause a partial redrive.
+ */
+async function namedLetters(reader: Reader, names: readonly string[]): Promise<DeadLetter[]> {
+  const malformed = names.find((name) => !/^.+-\d+@\d+$/.test(name))
+  const listing = `\`gregor queue dead ${reader.group}\``
+  if (malformed !== undefined)
+    throw new InvalidInputError(`${malformed} is not a record such as mail-0@17; ${listing} lists the records`)
+  const wanted = new Set(names)
+  const pending: DeadLetter[] = []
+  const isPending = new Map<string, boolean>()
+  for await (const letter of reader.letters({ withRedriven: true })) {
+    const own = [letter.source, letter.place].map(recordText).filter((name) => wanted.has(name))
+    const wasRedriven = reader.wasRedriven(letter)
+    for (const name of own) isPending.set(name, isPending.get(name) === true || !wasRedriven)
+    if (own.length > 0 && !wasRedriven) pending.push(letter)
+  }
+  const missing = names.find((name) => isPending.get(name) !== true)
+  if (missing === undefined) return pending
+  const why = isPending.has(missing) ? 'was already resent' : `has no dead letter in ${reader.topic}`
+  throw new KafkaError(`${missing} ${why}; ${listing} lists the pending dead letters`, { retriable: false })
+}

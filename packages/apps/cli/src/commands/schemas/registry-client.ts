@@ -1,0 +1,145 @@
+import {
+  type AdminRequest,
+  type AdminResponse,
+  type AdminServer,
+  callAdminPort,
+  type Session,
+  urlWith
+} from '@gregor/admin'
+import { addressText } from '@gregor/base'
+import { printable } from '@gregor/base/format'
+import { KafkaError } from '@gregor/client'
+import type { Contract, Reference } from '@gregor/registry'
+import type { SchemaType } from '@gregor/schemas'
+import { CommandError } from '../../errors.ts'
+
+export interface SchemaVersion extends Contract {
+  readonly subject: string
+  readonly version: number
+  readonly id: number
+  readonly guid: string
+  readonly schemaType: SchemaType
+  readonly schema: string
+  readonly references?: readonly Reference[]
+  readonly deleted?: boolean
+}
+
+/** A rejection by the registry. `code` is the `error_code` of Confluent's API. */
+export class RegistryError extends CommandError {
+  readonly status: number
+  readonly code: number
+
+  constructor(status: number, code: number, message: string) {
+    super(message)
+    this.status = status
+    this.code = code
+  }
+}
+
+export const RegistryCode = {
+  noSubject: 40401,
+  noSchema: 40403,
+  subjectDeleted: 40404,
+  versionDeleted: 40406,
+  noConfig: 40408
+} as const
+
+/** Returns a handler for `catch` that turns these rejections into undefined. */
+export const ignoring =
+  (...codes: readonly number[]) =>
+  (error: unknown): undefined => {
+    if (!(error instanceof RegistryError && codes.includes(error.code))) throw error
+  }
+
+export const configPath = (subject: string | undefined): string =>
+  subject === undefined ? '/config' : `/config/${encodeURIComponent(subject)}`
+
+export const subjectPath = (subject: string): string => `/subjects/${encodeURIComponent(subject)}`
+
+interface CallOptions {
+  readonly query?: Readonly<Record<string, string | undefined>>
+  readonly body?: object
+}
+
+/** Comparing large schemas can take longer than the usual timeout. */
+const TIMEOUT_MS = 35_000
+
+const headers = {
+  'content-type': 'application/json',
+  // With this header, a response includes the subject, version, GUID and type of each schema.
+  'confluent-accept-unknown-properties': 'true'
+}
+
+/** Calls the schema registry on the admin port of a broker, with the same login as the Kafka connections. */
+export class RegistryClient {
+  readonly #session: Session
+  #server: AdminServer | undefined
+
+  constructor(session: Session) {
+    this.#session = session
+  }
+
+  // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- the caller states the type of the route's body
+  async call<Body>(
+    method: Required<AdminRequest>['method'],
+    path: string,
+    { query = {}, body }: CallOptions = {}
+  ): Promise<Body> {
+    const url = urlWith(path, query)
+    const { status, text } = await this.#send({ method, url, headers, body: body && JSON.stringify(body) })
+    const parsed = parsedJson(text)
+    if (status === 200 && parsed !== undefined) return parsed as Body
+    const { error_code: code = status, message = `The schema registry responded with HTTP status ${status}.` } =
+      parsed ?? {}
+    const hint = code === RegistryCode.noSubject ? ' `gregor schemas list` shows the subjects.' : ''
+    throw new RegistryError(status, code, printable(message) + hint)
+  }
+
+  version(subject: string, version: number | 'latest', { deleted = false } = {}): Promise<SchemaVersion> {
+    return this.call('GET', `${subjectPath(subject)}/versions/${version}`, { query: { deleted: String(deleted) } })
+  }
+
+  /** `subject` determines the context of the id. */
+  async withId(id: number, subject?: string): Promise<SchemaVersion> {
+    return { ...(await this.call<SchemaVersion>('GET', `/schemas/ids/${id}`, { query: { subject } })), id }
+  }
+
+  async #send(request: AdminRequest): Promise<AdminResponse> {
+    const wasKnown = this.#server !== undefined
+    const server = (this.#server ??= await this.#findServer())
+    try {
+      return await this.#session.http(server, { ...request, needsLogin: true, timeoutMs: TIMEOUT_MS })
+    } catch (cause) {
+      if (!(cause instanceof KafkaError)) throw cause
+      this.#server = undefined
+      // A command may run for days, and its broker may have stopped since the last request.
+      if (wasKnown && request.method === 'GET') return this.#send(request)
+      throw new CommandError(`the schema registry at ${addressText(server)} did not respond: ${cause.message}`, {
+        cause
+      })
+    }
+  }
+
+  /** Checks the cluster id, because the same schema id means a different schema in another cluster. */
+  async #findServer(): Promise<AdminServer> {
+    type Identity = { readonly scope?: { readonly clusters?: Readonly<Record<string, string>> } }
+    const { clusterId } = await this.#session.cluster.metadata([])
+    const call = { runsOn: 'any broker', url: '/v1/metadata/id' } as const
+    const { body, server } = await callAdminPort<Identity>(this.#session, call).catch((cause: unknown) => {
+      if (!(cause instanceof KafkaError)) throw cause
+      throw new CommandError(`cannot use the schema registry: ${cause.message}`, { cause })
+    })
+    if (body.scope?.clusters?.['kafka-cluster'] === clusterId) return server
+    throw new CommandError(
+      `the schema registry at ${addressText(server)} belongs to another cluster; specify the admin server of a broker with --admin`
+    )
+  }
+}
+
+function parsedJson(text: string): { readonly error_code?: number; readonly message?: string } | undefined {
+  try {
+    return JSON.parse(text) as object
+  } catch {
+    return undefined
+  }
+}

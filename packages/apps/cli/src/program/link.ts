@@ -1,0 +1,82 @@
+import { type Command, InvalidArgumentError } from 'commander'
+import { parseConfigAmount, sentence } from '@gregor/base/format'
+import { adminOption, clusterAction, clusterCommand, family, timeSpan } from './shared.ts'
+
+const changes = () => import('../commands/link/change.ts')
+const sides = () => import('../commands/link/change-sides.ts')
+
+const linkAction: typeof clusterAction = (load) =>
+  clusterAction(async () => (await import('../commands/link/refusal.ts')).explainingRefusals(await load()))
+
+export function addLink(program: Command): void {
+  const link = family(program, 'link', 'copy topics from another cluster with the same offsets, and change sides')
+  const change = (name: string, description: string): Command =>
+    clusterCommand(link, name, description)
+      .argument('<name>', 'the name of the link')
+      .option('--dry-run', 'perform the checks and show the result, but change nothing')
+      .addOption(adminOption())
+  const byTopic = (name: string, description: string): Command =>
+    change(name, description)
+      .argument('[topic...]', 'topic names, in which * matches any text; default: all')
+      .option('--exclude <topic,..>', 'topics to leave out', names)
+
+  withSource(byTopic('create', 'start to copy topics from a source cluster into this cluster'), true)
+    .option('--groups <group,..>', 'the groups whose offsets are copied; * matches any text; default: all', names)
+    .option('--no-groups', 'copy no group offsets')
+    .option('--no-acls', 'copy no ACLs')
+    .option('--schemas <topic|none|url>', "mirror _schemas, copy no schemas, or poll the source's registry at this URL")
+    .option('--keep-records', 'keep records that the source has deleted, as in an archive')
+    .option('--forward', 'pass writes to the source instead of rejecting them, so that producers can move one by one')
+    .action(linkAction(async () => (await changes()).create))
+  clusterCommand(link, 'status', 'show the recovery point and the problems of links; exit with 1 if there is a problem')
+    .argument('[name]', 'the name of a link, whose topics are then listed too')
+    .addOption(adminOption())
+    .action(linkAction(async () => (await import('../commands/link/status.ts')).status))
+  byTopic('pause', 'stop copying for now').action(linkAction(async () => (await changes()).pause))
+  byTopic('resume', 'continue copying').action(linkAction(async () => (await changes()).resume))
+  byTopic('promote', 'make mirrors writable once the producers at the source have stopped; loses nothing')
+    .option('--fence', 'first deny Write on the topics at the source')
+    .option(
+      '--wait <time>',
+      'how long to wait for lag and open transactions; default: 30s',
+      timeSpan({ maxMs: 480_000 })
+    )
+    .action(linkAction(async () => (await sides()).promote))
+  byTopic('failover', 'make mirrors writable without the source; loses the records that were not copied').action(
+    linkAction(async () => (await sides()).failover)
+  )
+  withSource(
+    byTopic('reverse', 'make the old source a mirror of the cluster that took over; run it against the old source'),
+    false
+  ).action(linkAction(async () => (await sides()).reverse))
+  change('acknowledge', "remove a link's incidents from its status").action(
+    linkAction(async () => (await changes()).acknowledge)
+  )
+  change('delete', 'delete a link that has no read-only mirrors; all topics are kept').action(
+    linkAction(async () => (await changes()).remove)
+  )
+}
+
+function withSource(command: Command, isRequired: boolean): Command {
+  const source = command.createOption('--source <host:port,..>', 'the brokers of the cluster to copy from')
+  return command
+    .addOption(source.argParser(names).makeOptionMandatory(isRequired))
+    .option(
+      '--client <name>',
+      "the entry of the brokers' gregor.link.clients that has the source's TLS and SASL settings"
+    )
+    .option('--rate <bytes>', 'the most that each broker copies per second, as in 50MiB; default: no limit', byteRate)
+}
+
+function names(text: string, before: readonly string[] | boolean = []): string[] {
+  const items = text.split(',').map((item) => item.trim())
+  if (items.includes('')) throw new InvalidArgumentError('Expected a comma-separated list without empty items.')
+  return [...(typeof before === 'boolean' ? [] : before), ...items]
+}
+
+function byteRate(text: string): number {
+  const amount = parseConfigAmount('link.bytes.per.second', text)
+  if ('problem' in amount) throw new InvalidArgumentError(sentence(amount.problem))
+  if (/^[1-9]\d{0,14}$/.test(amount.value)) return Number(amount.value)
+  throw new InvalidArgumentError('Expected a positive size, as in 50MiB.')
+}

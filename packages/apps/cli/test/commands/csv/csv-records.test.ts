@@ -1,0 +1,242 @@
+import { describe, expect, test } from '@jest/globals'
+import type { SchemaType } from '@gregor/schemas'
+import { outlineOf } from '@gregor/schemas/engine'
+import fc from 'fast-check'
+import { csvRecords } from '../../../src/commands/csv/csv-records.ts'
+import { blocksOf } from '../../support/input.ts'
+
+type Options = Partial<Parameters<typeof csvRecords>[2]>
+
+const context = (remarks: string[]) => ({
+  clock: { wallMs: () => 0, monotonicMs: () => 0 },
+  pause: () => new Promise<void>(() => {}),
+  remark: (line: string) => void remarks.push(line)
+})
+
+async function recordsOf(input: string | Buffer, options: Options = {}, size?: number) {
+  const form = { lines: 'csv', outlines: {}, ...options } as const
+  const records = []
+  for await (const block of csvRecords(context([]), blocksOf(input, form, [], size), form)) records.push(...block)
+  return records.map(({ key, value }) => [key, value].map((bytes) => bytes && Buffer.from(bytes).toString()))
+}
+
+const valuesOf = async (...args: Parameters<typeof recordsOf>) => (await recordsOf(...args)).map(([, value]) => value)
+
+describe('CSV without a schema', () => {
+  const clean = 'id,name,note\n01,Müller,"5 €, ""paid"""\n2,Ben,"two\nlines"\n3,Chloé,\n'
+  const expected = [
+    '{"id":"01","name":"Müller","note":"5 €, \\"paid\\""}',
+    '{"id":"2","name":"Ben","note":"two\\nlines"}',
+    '{"id":"3","name":"Chloé","note":""}'
+  ]
+  const separated = (separator: string): string => clean.replaceAll(/,(?! )/g, separator)
+
+  test.each<[string, string | Buffer, Options?]>([
+    ['a clean file', clean],
+    ['semicolons', separated(';')],
+    ['tabs', separated('\t')],
+    ['bars', separated('|')],
+    ['spaces after separators', separated(', ')],
+    ['a sep= line', `sep=:\r\n${separated(':')}`],
+    ['CRLF', clean.replaceAll('\n', '\r\n')],
+    ['CR CR LF', clean.replaceAll(/(?<!two)\n/g, '\r\r\n')],
+    ['CR', clean.replaceAll('\n', '\r')],
+    ['a byte-order mark', `\ufeff${clean}`],
+    ['UTF-16', Buffer.from(`\ufeff${separated('\t')}`, 'utf16le')],
+    ['Windows-1252', Buffer.from(clean.replace('€', '\u0080'), 'latin1'), { encoding: 'windows-1252' }],
+    ['a title', `Orders\n${clean}`],
+    ['a padded title', `Orders,,\n,,\n${clean}`],
+    ['a title with another separator', `Orders, all of them\n${separated(';')}`],
+    ['export details', `Exported,2026-01-02\nBy,Ann\n\n${clean}`],
+    ['comments', `# one, two, three\n# four\n${clean}`],
+    ['empty rows', `\n${clean.replace('2,Ben', ',,\n  \n2,Ben')},,\n\n`],
+    ['an empty last column', clean.replaceAll(/(?<!two)\n/g, ',\n')],
+    ['a stated header line', `5" disks,b,c\n${clean}`, { headerLine: 2 }],
+    ['no header', clean.slice(13), { columns: ['id', 'name', 'note'] }]
+  ])('reads the same records from a file with %s', async (_, input, options = {}) => {
+    for (const size of [1, 7, 65_536]) expect(await valuesOf(input, options, size)).toEqual(expected)
+  })
+
+  test.each<[string | Buffer, RegExp, Options?]>([
+    [Buffer.from('a,b\n1,Müller\n', 'latin1'), /^line 2 is not UTF-8; if "Müller" .*--encoding windows-1252/],
+    ['PK\u0003\u0004abc', /workbook/],
+    ['{"a":"b","c":1}\n', /^line 1 looks like JSON/],
+    ['a,b\n1,"x\ny"\n2,x,y\n', /^line 4 has 3 cells, but the header in line 1 has 2/],
+    ['a,b,c\n1,x,\n2,x,y,\n', /^line 3 has 4 cells, but line 2 has 3/],
+    ['a,b,c\n1,x,y\n2,x', /^line 3 has 2 cells/],
+    ['a,b\n1,5" disk\n2,3" disk\n', /^line 2 has a quote/],
+    ['a,b\n1,2\n3,"x\n4,y\n', /^line 3 has a quote/],
+    ['a,b\n1,2\n3,"x"y\n', /^line 3 has a quote/],
+    ['a,a\n1,2\n', /column "a" twice/],
+    [',a,b\n0,x,y\n', /^line 2 has a value in column 1, which has no name/],
+    ['1,Ann\n2,Ben\n', /^line 1 does not look like a header/],
+    ['name\nSmith, John\nDoe, Jane\n', /could be line 1, with one column, or line 2/],
+    ['By:,Ann\n\na,b\nx,y\n', /^line 1 does not look like a header/],
+    ['a\nx\ny,z,w\n', /could be line 1, with one column, or line 3/],
+    ['a,b;c\nx,y;z\n', /"," or by ";"/],
+    ['a,b\n,kg\nx,1\ny,2\n', /^line 2 looks like units/],
+    ['a,b\nx,1\nTotal,1\n\n', /^line 3 looks like a row of totals/],
+    ['a,b\nx,y\n\ufeffa,b\nx,z\n', /^line 3 repeats the header/],
+    ['a,b\n1,2\n', /has no column "id"; it has "a", "b"/, { keyColumn: 'id' }],
+    ['a,b\n1,2\n', /^line 9 has no column names/, { headerLine: 9 }]
+  ])('rejects %j', async (input, message, options = {}) => {
+    await expect(valuesOf(input, options)).rejects.toThrow(message)
+  })
+
+  test('reads a file with one column in which a cell contains a semicolon', async () => {
+    expect((await valuesOf('a\nb\nc;d\ne\nf\n'))[1]).toBe('{"a":"c;d"}')
+  })
+
+  test('treats a row labelled Total as data if other rows follow, or if the header line is stated', async () => {
+    expect(await valuesOf('a,b\nTotal,1\nShell,2\n')).toHaveLength(2)
+    expect(await valuesOf('a,b\nShell,2\nTotal,1\n', { headerLine: 1 })).toHaveLength(2)
+  })
+
+  test('takes the key from a column, omits ignored columns, and writes tombstones', async () => {
+    expect(
+      await recordsOf('ID,a,b\nk,1,x\n,2,x\nm,,x\n', { keyColumn: 'id', ignoreColumn: ['b'], nullValue: true })
+    ).toEqual([
+      ['k', '{"ID":"k","a":"1"}'],
+      [null, '{"ID":"","a":"2"}'],
+      ['m', null]
+    ])
+  })
+
+  test('reads back any table that was written as in RFC 4180', async () => {
+    const cell = fc.string({ unit: fc.constantFrom(...'a1é,;\t|"\n '.split('')), minLength: 1, maxLength: 6 })
+    const table = fc.array(fc.tuple(cell, cell, cell), { maxLength: 8 })
+    const written = (text: string, separator: string): string =>
+      /^\s|\s$|["\n]/.test(text) || text.includes(separator) ? `"${text.replaceAll('"', '""')}"` : text
+    await fc.assert(
+      fc.asyncProperty(
+        table,
+        fc.constantFrom(',', ';', '\t'),
+        fc.integer({ min: 1, max: 50 }),
+        async (rows, separator, size) => {
+          const lines = [['a', 'b', 'c'], ...rows].map((row) =>
+            row.map((text) => written(text, separator)).join(separator)
+          )
+          const values = await valuesOf(lines.join('\r\n'), { headerLine: 1 }, size)
+          expect(values).toEqual(rows.map(([a, b, c]) => JSON.stringify({ a, b, c })))
+        }
+      ),
+      { seed: 1, numRuns: 100 }
+    )
+  })
+
+  test('delivers records before the input ends', async () => {
+    async function* endless() {
+      yield [Buffer.from('a,b')]
+      for (;;) yield [Buffer.from('1,2')]
+    }
+    const first = await csvRecords(context([]), endless(), { lines: 'csv', outlines: {} }).next()
+    expect(first.value).toHaveLength(99)
+  })
+})
+
+describe('CSV with a schema', () => {
+  function withSchema(type: SchemaType, schema: object | string): Options {
+    const outline = outlineOf({
+      type,
+      text: typeof schema === 'string' ? schema : JSON.stringify(schema),
+      references: []
+    })
+    if (!outline.ok) throw new Error(outline.error.message)
+    return { outlines: { value: outline.value } }
+  }
+  const avro = (...fields: object[]) => withSchema('AVRO', { type: 'record', name: 'R', fields })
+  const logical = (type: string, logicalType: string) => ({ type, logicalType, precision: 30, scale: 2 })
+  const converted = async (type: unknown, cell: string, options: Options = {}) =>
+    valuesOf(`k;v\nx;${cell}\n`, { ...avro({ name: 'k', type: 'string' }, { name: 'v', type }), ...options })
+
+  test.each<[unknown, string, string, Options?]>([
+    ['string', '007', '"007"'],
+    ['long', '9007199254740993', '9007199254740993'],
+    ['int', '+007', '7'],
+    ['int', '12,0', '12'],
+    ['double', '−1.234,5', '-1234.5'],
+    ['double', '1\u00a0234,5', '1234.5'],
+    ['double', '1,234.5', '1234.5'],
+    ['double', '0,125', '0.125'],
+    ['double', '1.5E+03', '1.5E+03'],
+    ['double', '1.234', '1234', { decimalMark: 'comma' }],
+    [logical('bytes', 'decimal'), '12345678901234567890,10', '12345678901234567890.10'],
+    ['boolean', 'TRUE', 'true'],
+    [['null', 'int'], '', 'null'],
+    [['int', 'string'], '007', '"007"'],
+    [['int', 'string'], '7', '7'],
+    [{ type: 'array', items: 'int' }, '[1,2]', '[1,2]'],
+    [logical('int', 'date'), '2024/1/2', '19724'],
+    [logical('int', 'time-millis'), '9:30', '34200000'],
+    [logical('long', 'timestamp-millis'), '2024-01-02 01:00+01:00', '1704153600000'],
+    [logical('long', 'timestamp-millis'), '1704153600000', '1704153600000'],
+    [logical('long', 'timestamp-micros'), '1969-12-31T23:59:59.000001Z', '-999999']
+  ])('for the Avro type %j, converts %j to %s', async (type, cell, json, options = {}) => {
+    expect(await converted(type, cell, options)).toEqual([`{"k":"x","v":${json}}`])
+  })
+
+  test.each<[unknown, string, string]>([
+    ['double', '1.234', 'could be 1.234 or 1234'],
+    ['int', '1,234', 'could be 1234 or 1.234'],
+    ['double', '(7.5)', 'is not a number'],
+    ['double', '1,2,3', 'is not a number'],
+    ['int', '1.5', 'is not a whole number'],
+    ['long', '1.23457E+15', 'has an exponent'],
+    ['int', '', 'is empty'],
+    ['boolean', 'maybe', 'is not true or false'],
+    [logical('int', 'date'), '01/02/2024', 'is not a date'],
+    [logical('int', 'date'), '2024-02-30', 'is not a date'],
+    [logical('int', 'date'), '45293', 'is not a date'],
+    [logical('long', 'timestamp-millis'), '1704153600', 'is not a time'],
+    [logical('long', 'timestamp-millis'), '2024-01-02 00:00:00.0001', 'is more precise'],
+    [logical('long', 'local-timestamp-millis'), '2024-01-02 00:00Z', 'has a time zone']
+  ])('for the Avro type %j, rejects %j', async (type, cell, problem) => {
+    await expect(converted(type, cell)).rejects.toThrow(new RegExp(`^line 2, column "v": .*${problem}`))
+  })
+
+  test('takes the decimal mark from the other numbers of the file, and rejects a mixture', async () => {
+    const schema = avro({ name: 'a', type: 'double' }, { name: 'b', type: 'double' })
+    expect(await valuesOf('a;b\n1.234;1\n2;2,5\n', schema)).toEqual(['{"a":1234,"b":1}', '{"a":2,"b":2.5}'])
+    expect(await valuesOf('a,b\n1.234,1\n', schema)).toEqual(['{"a":1.234,"b":1}'])
+    await expect(valuesOf('a;b\n1,5;1\n2.5;2\n', schema)).rejects.toThrow(
+      'line 3, column "a": "2.5" is not a number in a file that has a decimal comma'
+    )
+  })
+
+  test('matches columns to fields loosely, and drops no column unless it is the key or is ignored', async () => {
+    const schema = avro({ name: 'order_id', type: 'int' }, { name: 'n', type: 'int', default: 0 })
+    const input = 'Group,,Other\nOrder ID,N,who\n1,,ann\n'
+    expect(await recordsOf(input, { ...schema, keyColumn: 'who' })).toEqual([['ann', '{"order_id":1}']])
+    await expect(valuesOf(input, schema)).rejects.toThrow(
+      'has the column "who", but the schema has only "order_id", "n"'
+    )
+    await expect(valuesOf('n\n1\n', schema)).rejects.toThrow('has no column for "order_id"')
+  })
+
+  test('takes the types from a JSON Schema, through references and alternatives', async () => {
+    const properties = {
+      id: { $ref: '#/$defs/id' },
+      ok: { anyOf: [{ type: 'boolean' }, { type: 'null' }] },
+      size: { enum: [1, 2] },
+      any: {}
+    }
+    const schema = { type: 'object', properties, $defs: { id: { type: 'integer' } } }
+    const input = 'id,ok,size,any,other\n1,,2,3,4\n'
+    expect(await valuesOf(input, withSchema('JSON', schema))).toEqual([
+      '{"id":1,"ok":null,"size":2,"any":"3","other":"4"}'
+    ])
+    await expect(valuesOf(input, withSchema('JSON', { ...schema, additionalProperties: false }))).rejects.toThrow(
+      'column "other"'
+    )
+  })
+
+  test('takes the types from a Protobuf message', async () => {
+    const schema = `syntax = "proto3"; import "google/protobuf/timestamp.proto"; import "google/protobuf/wrappers.proto";
+      message M { int64 order_id = 1; bool ok = 2; google.protobuf.Timestamp at = 3; google.protobuf.DoubleValue sum = 4; repeated string tags = 5; string zip = 6; }`
+    const input = 'orderId;ok;at;sum;tags;zip\n1;FALSE;2024-01-02 03:04;1,5;"[""a""]";01\n2;;;;;\n'
+    expect(await valuesOf(input, withSchema('PROTOBUF', schema))).toEqual([
+      '{"order_id":1,"ok":false,"at":"2024-01-02T03:04:00Z","sum":1.5,"tags":["a"],"zip":"01"}',
+      '{"order_id":2}'
+    ])
+  })
+})

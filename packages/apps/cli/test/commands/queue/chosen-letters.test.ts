@@ -1,0 +1,38 @@
+import { expect, test } from '@jest/globals'
+import type { DeadLetter } from '@gregor/admin/queues'
+import { chosenLetters } from '../../../src/commands/queue/chosen-letters.ts'
+
+/** Letter 3 has the same source offset as letters 0 and 2, but its job is from before the topic was recreated. */
+const jobs = [
+  [7, 'a'],
+  [8, 'b'],
+  [7, 'a'],
+  [7, 'old'],
+  [7, undefined]
+] as const
+const jobWith = (value: string) => ({ key: null, value: Buffer.from(value), headers: [], offset: 7, timestamp: 0 })
+const letters = jobs.map(([sourceOffset, value], offset) => ({
+  place: { topic: 'dlq.mail', partition: 0, offset },
+  source: { topic: 'mail', partition: 0, offset: sourceOffset },
+  copy: value === undefined ? undefined : jobWith(value)
+})) as unknown as DeadLetter[]
+
+test.each([
+  ['dlq.mail-0@0', [0, 2, 4]],
+  ['dlq.mail-0@2', [0, 2, 4]],
+  ['dlq.mail-0@3', [3]],
+  ['mail-0@8 dlq.mail-0@0', [0, 2, 4, 1]],
+  ['mail-0@7', [0, 2, 4, 3]]
+])('naming %s chooses every dead letter of the same jobs', async (names, expected) => {
+  const reader = {
+    group: 'mail',
+    topic: 'dlq.mail',
+    wasRedriven: () => false,
+    async *letters() {
+      yield* await Promise.resolve(letters)
+    }
+  }
+  const sources = { at: ({ offset }: { offset: number }) => Promise.resolve(offset === 7 ? jobWith('a') : undefined) }
+  const chosen = await chosenLetters(reader, sources, names.split(' '))
+  expect(chosen.map(({ place }) => place.offset)).toEqual(expected)
+})

@@ -1,0 +1,19 @@
+/** Modules that libraries always load, but only for features that Gregor does not use, and the code that replaces them. */
+const replacements = [
+  // Gregor has its own PKCS12 reader, which needs only the RC2 cipher of node-forge.
+  [/\/node-forge\/lib\/(?!(?:index|baseN|forge|rc2|util)\.js$)|\/jks-js\/lib\/keystore\/PKCS12Parser\.js$/, ''],
+  // jks-js uses node-rsa only on Node versions that lack crypto.createPrivateKey.
+  [/\/node_modules\/node-rsa\//, ''],
+  // MessagePack values are only decoded.
+  [/\/@msgpack\/msgpack\/dist\.cjs\/(?:Encoder|encode|decodeAsync)\.cjs$/, ''],
+  // prom-client uses OpenTelemetry only for exemplars.
+  [/\/@opentelemetry\/api\/|\/prom-client\/lib\/(?:cluster|pushgateway)\.js$/, ''],
+  // Each gRPC channel connects to a single node.
+  [/\/grpc-js\/build\/src\/load-balancer-(?:outlier-detection|weighted-round-robin)\.js$/, 'exports.setup = () => {}']
+]
+
+/** A plugin that makes the package smaller and the start of a broker faster. */
+export const omitUnusedModules = {
+  name: 'omit-unused-modules',
+  load: (id) => replacements.find(([pattern]) => pattern.test(id))?.[1] ?? null
+}
