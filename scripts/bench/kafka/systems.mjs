@@ -6,9 +6,10 @@ import { ceilingServer } from '../ceiling.mjs'
 import { startCluster } from '../cluster.mjs'
 import { kafkaScript, run } from './clients.mjs'
 
-/** Each entry starts three brokers but does not wait until they are ready. `settings` are additional broker configs. */
+/** Each entry starts three brokers by default, but does not wait until they are ready. `settings` are additional broker configs. */
 export const systems = {
-  kafka: (settings) => startCluster({ settings, node: 'bash', command: kafkaScript, prepare: format, waits: false }),
+  kafka: (settings, brokers) =>
+    startCluster({ brokers, settings, node: 'bash', command: kafkaScript, prepare: format, waits: false }),
   gregor: (settings) => startCluster({ settings, node: fastNode(), waits: false }),
   ceiling: () => startCluster({ node: fastNode(), command: ceilingServer, waits: false })
 }

@@ -7,6 +7,7 @@
 // It writes docs/reference/plots/scale.json (the measurements), docs/reference/plots/*.svg (one plot per experiment)
 // and docs/reference/scale.md. An experiment that does not run keeps its earlier results.
 //   npm run bench -- scale [--all] [--only record-size,producers …] [--seconds 4] [--idle-seconds 10] [--points 2] [--out DIRECTORY]
+//   --brokers        measure only the simulated clusters of 10, 30 and 100 brokers
 //   --points N       measure only the first N points of each curve, as a smoke test
 //   --out DIRECTORY  write there instead of to docs
 //   --render-only    regenerate the page and plots from the stored measurements
@@ -21,6 +22,7 @@ const { values } = parseArgs({
   options: {
     only: { type: 'string' },
     all: { type: 'boolean', default: false },
+    brokers: { type: 'boolean', default: false },
     seconds: { type: 'string', default: '4' },
     'idle-seconds': { type: 'string', default: '10' },
     points: { type: 'string', default: 'Infinity' },
@@ -38,7 +40,15 @@ if (values.check) {
   }
   process.exitCode = wrong.length === 0 ? 0 : 1
 } else if (values['render-only']) await render(directory)
+else if (values.brokers) await simulate()
 else await measure()
+
+async function simulate() {
+  const { measureBrokers } = await import('./brokers.mjs')
+  const brokers = measureBrokers({ pointsMax: positive('points'), onPoint: (point) => console.log(point) })
+  await writeResults(directory, { ...(await readResults(directory)), brokers })
+  await render(directory)
+}
 
 async function measure() {
   const interrupted = new AbortController()

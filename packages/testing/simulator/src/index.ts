@@ -1,6 +1,7 @@
 export { drawRun } from './run/draw.ts'
 export type { Draw } from './run/drawn.ts'
-export { type RunOptions, type RunReport, runSeed } from './run/run-seed.ts'
+export type { RunOptions, RunReport } from './run/report.ts'
+export { runSeed } from './run/run-seed.ts'
 export { faultKinds, type FaultKind } from './faults/rates.ts'
 export * from './types.ts'
 export { Client, type RequestOptions } from './workloads/client/client.ts'

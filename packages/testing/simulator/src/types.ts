@@ -21,6 +21,9 @@ export const MIN_INSYNC_REPLICAS_DEFAULT = 2
 
 export const rackOf = (nodeId: number): string => `rack-${nodeId}`
 
+/** `min.insync.racks` in the server.properties of a run that has sites. */
+export const MIN_INSYNC_SITES = 2
+
 /** One node of the simulated cluster. This object survives process restarts. */
 export interface ObservedNode {
   readonly id: number
@@ -53,6 +56,10 @@ export interface ObservedCluster {
   readonly nowMs: number
   /** True if all nodes are up and the only faults so far have been slow processes. */
   readonly onlySlow: boolean
+  /** The site of each node, in the order of `nodes`. Undefined if the run has no sites. */
+  readonly sites: readonly number[] | undefined
+  /** The site that was destroyed with all its disks, if any. */
+  readonly lostSite: number | undefined
 }
 
 /** The creation or deletion of an object in the bucket. All times are simulated. */

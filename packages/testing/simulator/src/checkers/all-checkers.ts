@@ -13,7 +13,7 @@ export function allCheckers(cluster: ObservedCluster): Checker[] {
   return [
     new QuorumChecker(),
     new SameMetadata(cluster),
-    new PartitionStates(),
+    new PartitionStates(cluster.sites),
     new MoveRules(),
     new NeedlessElections(cluster),
     new PartitionChecker(cluster),

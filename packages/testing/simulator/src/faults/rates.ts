@@ -30,7 +30,9 @@ const maxRates = {
   strikeQueue: 60,
   bucketFails: 120,
   strikeTier: 60,
-  swapAddresses: 30
+  swapAddresses: 30,
+  cutSites: 40,
+  loseSite: 40
 }
 
 export type FaultKind = keyof typeof maxRates
@@ -49,7 +51,9 @@ const minRates = {
   strikeQueue: 15,
   bucketFails: 5,
   strikeTier: 5,
-  swapAddresses: 5
+  swapAddresses: 5,
+  cutSites: 5,
+  loseSite: 10
 } satisfies Partial<Record<FaultKind, number>>
 
 /** Enables one more kind of fault, at a random rate. */

@@ -50,7 +50,7 @@ const strikes: Record<FaultKind, (context: FaultContext) => boolean> = {
     const { cluster, random } = context
     const node = random.pick(cluster.nodes)!
     const clientsToo = random.chance(0.5)
-    const others = cluster.hosts.filter((host) => host !== node.id && (clientsToo || host <= cluster.nodes.length))
+    const others = cluster.hosts.filter((host) => host !== node.id && (clientsToo || host <= cluster.nodes.at(-1)!.id))
     const routes = others.flatMap((other) => bothWays(node.id, other))
     return cutFor(context, routes)
   },
@@ -81,6 +81,33 @@ const strikes: Record<FaultKind, (context: FaultContext) => boolean> = {
       cluster.hosts.filter((to) => island.get(to) !== island.get(from)).map((to): Route => [from, to])
     )
     return cutFor(context, routes)
+  },
+  cutSites: (context) => {
+    const { cluster, random } = context
+    const [site, others] = pickSite(context)
+    const otherSite = cluster.sites![random.pick(others)!.id - 1]
+    // Either the site loses all its links, or the link to one other site fails in one or both directions.
+    const extent = random.pick(['site', 'link', 'direction'])
+    const far = others.filter(({ id }) => extent === 'site' || cluster.sites![id - 1] === otherSite)
+    const routes = site.flatMap((one) =>
+      far.flatMap((other) => bothWays(one.id, other.id).slice(extent === 'direction' ? 1 : 0))
+    )
+    return cutFor(context, routes)
+  },
+  loseSite: (context) => {
+    const { cluster, random } = context
+    const [site] = pickSite(context)
+    if (cluster.lostSite !== undefined || random.chance(0.3)) {
+      for (const node of site) powerCutAndBoot(context, node)
+      return true
+    }
+    // The site is permanently lost. New machines with empty disks take its place when the run heals.
+    cluster.lostSite = cluster.sites![site[0]!.id - 1]
+    for (const node of site) {
+      node.powerCut()
+      node.wipe()
+    }
+    return true
   },
   swapAddresses: ({ cluster, random, later }) => swapAddresses(cluster, random, later),
   clog: (context) => {
@@ -232,6 +259,12 @@ function whenMoving(context: FaultContext, act: (nodes: readonly SimNode[]) => v
       } else if (pollsLeft > 0) poll(pollsLeft - 1)
     })
   poll(1_000)
+}
+
+/** Returns the nodes of a random site, and all other nodes. */
+function pickSite({ cluster: { nodes, sites = [] }, random }: FaultContext): [SimNode[], SimNode[]] {
+  const site = random.pick(sites)
+  return [nodes.filter(({ id }) => sites[id - 1] === site), nodes.filter(({ id }) => sites[id - 1] !== site)]
 }
 
 function up({ cluster }: FaultContext): SimNode[] {

@@ -5,11 +5,11 @@ import { consoleLogger } from './console-logger.ts'
 import { runSeeds } from './seed-pool.ts'
 import { Tally } from './tally.ts'
 
-const usage = `npm run simulate -- --seed N [--log] [--trace]       run one seed with full output\nnpm run simulate -- [--first N] --seeds M             run seeds N … N + M - 1\nnpm run simulate -- [--first N] --minutes M           run seeds from N for M minutes\n   --jobs N   number of processes (default 2)    --stop   stop at the first failure\n   --queues   use share groups in every run    --tier   use tiered storage in every run`
+const usage = `npm run simulate -- --seed N [--log] [--trace]       run one seed with full output\nnpm run simulate -- [--first N] --seeds M             run seeds N … N + M - 1\nnpm run simulate -- [--first N] --minutes M           run seeds from N for M minutes\n   --jobs N   number of processes (default 2)    --stop   stop at the first failure\n   --queues   use share groups in every run    --tier   use tiered storage in every run\n   --sites    place the nodes in three sites in every run\n   --links    run two clusters with a link between them`
 
 const SEEDS_PER_PROGRESS_LINE = 1_000
 
-type Flags = Readonly<Record<'log' | 'trace' | 'queues' | 'tier' | 'stop', boolean>>
+type Flags = Readonly<Record<'log' | 'trace' | 'queues' | 'tier' | 'sites' | 'links' | 'stop', boolean>>
 
 async function main(): Promise<number> {
   const { values } = parseArgs({
@@ -23,6 +23,8 @@ async function main(): Promise<number> {
       trace: { type: 'boolean', default: false },
       queues: { type: 'boolean', default: false },
       tier: { type: 'boolean', default: false },
+      sites: { type: 'boolean', default: false },
+      links: { type: 'boolean', default: false },
       stop: { type: 'boolean', default: false }
     }
   })
@@ -41,6 +43,8 @@ async function one(seed: number, options: Flags): Promise<number> {
   const report = await runSeed(seed, {
     queues: options.queues,
     tier: options.tier,
+    sites: options.sites,
+    links: options.links,
     ...(options.log ? { logger: consoleLogger } : {}),
     ...(options.trace ? { onTrace: (line: string) => void process.stdout.write(line) } : {})
   })
@@ -56,7 +60,7 @@ async function one(seed: number, options: Flags): Promise<number> {
 
 async function many(
   { first, count, forMs, jobs }: Readonly<Record<'first' | 'count' | 'forMs' | 'jobs', number>>,
-  { stop, queues, tier }: Flags
+  { stop, queues, tier, sites, links }: Flags
 ): Promise<number> {
   const tally = new Tally()
   const startMs = performance.now()
@@ -65,7 +69,7 @@ async function many(
     jobs,
     next: () => {
       const over = given >= count || performance.now() - startMs > forMs || (stop && tally.failures > 0)
-      return over ? undefined : { seed: first + given++, queues, tier }
+      return over ? undefined : { seed: first + given++, queues, tier, sites, links }
     },
     onResult: (result) => {
       tally.add(result)
@@ -74,7 +78,7 @@ async function many(
       if (result.failure === undefined) return
       console.log(`seed ${result.seed} on ${commit()} FAILED ${result.failure.message.slice(0, 400)}`)
       console.log(
-        `  to reproduce: npm run simulate -- --seed ${result.seed}${queues ? ' --queues' : ''}${tier ? ' --tier' : ''}`
+        `  to reproduce: npm run simulate -- --seed ${result.seed}${queues ? ' --queues' : ''}${tier ? ' --tier' : ''}${sites ? ' --sites' : ''}${links ? ' --links' : ''}`
       )
     }
   })

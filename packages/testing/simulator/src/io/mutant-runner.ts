@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url'
 import { type Mutant, MutantError } from '../mutants/mutant.ts'
 import type { MutantResult } from '../mutants/report.ts'
 import type { MutantProgress, MutantTask } from './mutant-messages.ts'
+import { workerFlags } from './seed-pool.ts'
 
 export interface MutantRunOptions {
   readonly seedsMax: number
@@ -16,6 +17,8 @@ type End =
   | { readonly kind: 'hung'; readonly seed: number }
 
 const HANGS_MAX = 3
+/** A seed with two clusters takes about this many times as long as a seed with one. */
+const LINK_SEED_FACTOR = 10
 
 export class MutantRunner {
   readonly #options: MutantRunOptions
@@ -28,7 +31,12 @@ export class MutantRunner {
 
   async try(mutant: Mutant): Promise<MutantResult> {
     const { seedsMax } = this.#options
-    const forced = { queues: mutant.queues === true, tier: mutant.tier === true }
+    const forced = {
+      queues: mutant.queues === true,
+      tier: mutant.tier === true,
+      sites: mutant.sites === true,
+      links: mutant.links === true
+    }
     let hangs = 0
     for (let firstSeed = 1; firstSeed <= seedsMax;) {
       const end = await this.#run({ mutant: mutant.name, forced, firstSeed, lastSeed: seedsMax })
@@ -56,8 +64,9 @@ export class MutantRunner {
   }
 
   #run(task: MutantTask): Promise<End> {
-    const { seedMsMax } = this.#options
-    const worker = fork(fileURLToPath(new URL('mutant-worker.js', import.meta.url)), [JSON.stringify(task)])
+    const seedMsMax = this.#options.seedMsMax * (task.forced.links ? LINK_SEED_FACTOR : 1)
+    const script = fileURLToPath(new URL('mutant-worker.js', import.meta.url))
+    const worker = fork(script, [JSON.stringify(task)], { execArgv: workerFlags })
     return new Promise((resolve, reject) => {
       let seed = task.firstSeed
       let end: End = { kind: 'passed' }

@@ -1,5 +1,5 @@
 import type { DrawOptions } from '../run/draw.ts'
-import type { RunReport } from '../run/run-seed.ts'
+import type { RunReport } from '../run/report.ts'
 
 export interface SeedTask extends DrawOptions {
   readonly seed: number

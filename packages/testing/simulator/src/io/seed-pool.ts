@@ -6,7 +6,7 @@ import type { SeedResult, SeedTask } from './seed-messages.ts'
 const SEED_MS_MAX = 900_000
 const worker = fileURLToPath(new URL('./seed-worker.js', import.meta.url))
 /** Each run allocates millions of short-lived objects, so a larger young generation cuts the run time by 10%. */
-const execArgv = ['--max-semi-space-size=64', '--single-threaded-gc']
+export const workerFlags = ['--max-semi-space-size=64', '--single-threaded-gc']
 
 interface SeedPoolOptions {
   readonly jobs: number
@@ -19,11 +19,12 @@ export async function runSeeds(options: SeedPoolOptions): Promise<void> {
 }
 
 async function runOne({ next, onResult }: SeedPoolOptions): Promise<void> {
-  let child = fork(worker, { execArgv })
+  let child = fork(worker, { execArgv: workerFlags })
   for (let task = next(); task !== undefined; task = next()) {
     const result = await runInWorker(child, task)
     onResult(result)
-    if (child.exitCode !== null || child.signalCode !== null || child.killed) child = fork(worker, { execArgv })
+    if (child.exitCode !== null || child.signalCode !== null || child.killed)
+      child = fork(worker, { execArgv: workerFlags })
   }
   child.kill('SIGKILL')
 }

@@ -2,7 +2,7 @@ import { runSeed } from '../run/run-seed.ts'
 import type { SeedTask, SeedResult } from './seed-messages.ts'
 
 /** Every Nth seed runs twice, to verify that both runs produce the same trace. */
-const REPEAT_EVERY = 50
+const REPEAT_EVERY = { oneCluster: 50, links: 15 }
 
 // Exit if the parent process dies.
 process.on('disconnect', () => process.exit(1))
@@ -10,7 +10,8 @@ process.on('message', (task: SeedTask) => void work(task))
 
 async function work({ seed, ...forced }: SeedTask): Promise<void> {
   const report = await runSeed(seed, forced)
-  const again = seed % REPEAT_EVERY === 0 ? await runSeed(seed, forced) : undefined
+  const again =
+    seed % REPEAT_EVERY[forced.links ? 'links' : 'oneCluster'] === 0 ? await runSeed(seed, forced) : undefined
   const repeats = again === undefined || again.traceHash === report.traceHash
   const result: SeedResult = {
     seed,

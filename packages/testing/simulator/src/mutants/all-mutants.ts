@@ -4,6 +4,8 @@ import { controllerMutants } from './controller.ts'
 import { controllerRaftMutants } from './controller-raft.ts'
 import { coordinatorMutants } from './coordinator.ts'
 import { failureDetectorMutants } from './failure-detector.ts'
+import { largeClusterMutants } from './large-clusters.ts'
+import { linkMutants } from './links.ts'
 import { logCompactionMutants } from './log-compaction.ts'
 import { logJournalMutants } from './log-journal.ts'
 import { logRecoveryMutants } from './log-recovery.ts'
@@ -17,6 +19,7 @@ import { replicationFollowerMutants } from './replication-follower.ts'
 import { replicationLeaderMutants } from './replication-leader.ts'
 import { replicationRequestMutants } from './replication-requests.ts'
 import { shareGroupMutants } from './share-groups.ts'
+import { siteMutants } from './sites.ts'
 import { tierMutants } from './tier.ts'
 import { transactionMutants } from './transactions.ts'
 
@@ -25,8 +28,10 @@ export const allMutants: readonly Mutant[] = [
   ...raftElectionMutants,
   ...raftReplicationMutants,
   ...failureDetectorMutants,
+  ...siteMutants,
   ...quorumMembershipMutants,
   ...controllerRaftMutants,
+  ...largeClusterMutants,
   ...controllerMutants,
   ...moveMutants,
   ...logWriteMutants,
@@ -41,5 +46,6 @@ export const allMutants: readonly Mutant[] = [
   ...transactionMutants,
   ...shareGroupMutants,
   ...tierMutants,
-  ...brokerMutants
+  ...brokerMutants,
+  ...linkMutants
 ]

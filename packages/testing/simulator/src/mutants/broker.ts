@@ -54,14 +54,14 @@ export const brokerMutants: readonly Mutant[] = [
   {
     name: 'image-forgets-producer-ids',
     in: 'imageRecords',
-    find: 'if (image.nextProducerId > 0)',
-    replace: 'if (image.nextProducerId < 0)',
+    find: 'if (nextProducerId > 0)',
+    replace: 'if (nextProducerId < 0)',
     breaks: 'A metadata snapshot does not record which producer ids have been allocated.',
     violates: ['T1', 'P3']
   },
   {
     name: 'image-snapshot-on-top',
-    in: 'restore',
+    in: 'prepareRestore',
     find: 'const next = new MetadataStore();',
     replace: 'const next = this.clone();\n        next.#appliedIndex = 0;',
     breaks: 'A snapshot is merged into the existing metadata instead of replacing it.',

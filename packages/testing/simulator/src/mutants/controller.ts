@@ -144,8 +144,8 @@ export const controllerMutants: readonly Mutant[] = [
   {
     name: 'controller-elr-while-enough-in-sync',
     in: 'nextMembership',
-    find: 'if (isr.length >= rules.minIsr)',
-    replace: 'if (isr.length > rules.minIsr)',
+    find: 'if (isEnoughInSync(isr, rules.minIsr, rules.sites))',
+    replace: 'if (isEnoughInSync(isr, rules.minIsr + 1, rules.sites))',
     breaks:
       'Replicas outside the ISR stay eligible for election even though enough replicas are in sync. These eligible replicas then miss later commits.',
     violates: ['P7', 'P9']

@@ -19,6 +19,10 @@ export interface Mutant {
   readonly queues?: true
   /** Set if the bug affects only tiered topics. Every seed then uses tiered storage. */
   readonly tier?: true
+  /** Set if the bug affects only clusters in several sites. Every seed then has sites. */
+  readonly sites?: true
+  /** Set if the bug affects only links. Every seed then runs two clusters. */
+  readonly links?: true
   /** Set if the simulator rarely triggers the bug. Otherwise, the simulator is required to find it. */
   readonly outside?: Outside
 }

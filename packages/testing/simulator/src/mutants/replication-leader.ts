@@ -63,7 +63,7 @@ export const replicationLeaderMutants: readonly Mutant[] = [
   {
     name: 'leader-min-isr-off-by-one',
     in: 'isUnderMinIsr',
-    find: 'return this.isr.current.length < this.neededInSync(minInsyncReplicas);',
+    find: 'return !this.#isEnough(this.isr.current, minInsyncReplicas);',
     replace: 'return this.isr.current.length + 1 < this.neededInSync(minInsyncReplicas);',
     breaks: 'Writes succeed although the ISR is one replica short of min.insync.replicas.',
     violates: ['P4', 'P5']

@@ -1,5 +1,8 @@
-import { withFault } from '../faults/rates.ts'
+import { type FaultKind, withFault } from '../faults/rates.ts'
+import { MIN_INSYNC_SITES, rackOf } from '../types.ts'
 import { SeededRandom } from '../world/random.ts'
+import { mainDir } from '../world/sim-disk.ts'
+import { perfectClock } from '../world/sim-process.ts'
 import type { Distance, Draw } from './drawn.ts'
 
 /** In 20% of runs, one or two nodes have high latency. In 10% of runs, links between replicas are cut. */
@@ -32,6 +35,52 @@ export function withSteadyLoad(draw: Draw, seed: number): Draw {
     distances: distancesOf(1 + random.int(draw.nodeCount), draw.nodeCount, random.between(60, 110)),
     faults: new Map([['cutReplicaLink', random.between(40, 90)]]),
     safetyMs: random.between(3_500, 5_000)
+  }
+}
+
+export const hasSites = (seed: number): boolean => new SeededRandom(seed ^ 0x517e5).chance(0.025)
+
+/** The loss of a site already destroys replicas. Together with one of these faults, it could destroy the last copy. */
+const diskLosses: readonly FaultKind[] = ['wipe', 'bitFlip', 'logDirFails', 'diskErrors']
+
+/**
+ * Places five nodes in three sites, with a latency for each pair of sites. Two sites have two nodes each, so
+ * `min.insync.replicas` alone can be met within one site. In half of the runs, the third site has no replicas.
+ */
+export function withSites(draw: Draw, seed: number): Draw {
+  const random = new SeededRandom(seed ^ 0x517e6)
+  const ofNodes = [1, 2, 3, 1, 2]
+  const witness = random.chance(0.5) ? 3 : undefined
+  const pairs = [
+    [1, 2],
+    [1, 3],
+    [2, 3]
+  ] as const
+  const distances = pairs.flatMap((pair) => {
+    const [near, far] = pair.map((site) => ofNodes.flatMap((own, index) => (own === site ? index + 1 : [])))
+    const oneWayMs = random.pick([1, 15, 50])!
+    return near!.flatMap((one) => far!.map((other): Distance => ({ nodes: [one, other], oneWayMs })))
+  })
+  const topics = draw.shape.topics.map((topic) => ({
+    ...topic,
+    replicationFactor: random.pick([2, 3, 3, 4])!,
+    minInsyncReplicas: random.pick([1, 2, 2])!
+  }))
+  const usual = new Map([...draw.faults].filter(([kind]) => !diskLosses.includes(kind)))
+  // The client that reassigns partitions expects the replicas to stay in the order that it chose.
+  const leaders =
+    random.chance(0.5) && draw.moves === undefined ? [`gregor.leader.racks=${rackOf(1 + random.int(2))}`] : []
+  return {
+    ...draw,
+    nodeCount: ofNodes.length,
+    sites: { ofNodes, witness },
+    distances,
+    shape: { topics },
+    logDirs: [mainDir],
+    clockErrors: ofNodes.map((_, index) => draw.clockErrors[index] ?? perfectClock()),
+    faults: withFault(withFault(usual, 'cutSites', random), 'loseSite', random),
+    // The balancer would otherwise move replicas after a minute, during the final comparison of the logs.
+    properties: [...draw.properties, `min.insync.racks=${MIN_INSYNC_SITES}`, 'gregor.balance.enable=false', ...leaders]
   }
 }
 

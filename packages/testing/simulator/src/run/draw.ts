@@ -7,9 +7,10 @@ import { type ClockError, perfectClock } from '../world/sim-process.ts'
 import { transactionTopics } from '../workloads/transactions/transactions-workload.ts'
 import { type FaultRates, drawFaults, withFault } from '../faults/rates.ts'
 import { drawRestores } from '../faults/restore-backup.ts'
+import { withObservers } from './draw-observers.ts'
 import { hasQueues, withQueues } from './draw-queues.ts'
 import { withScaling } from './draw-scaling.ts'
-import { hasSteadyLoad, withDistances, withSteadyLoad } from './draw-sites.ts'
+import { hasSites, hasSteadyLoad, withDistances, withSites, withSteadyLoad } from './draw-sites.ts'
 import { hasTier, withTier } from './draw-tier.ts'
 import type { Draw } from './drawn.ts'
 
@@ -18,15 +19,23 @@ export interface DrawOptions {
   readonly queues?: boolean
   /** If true, the run uses tiered storage regardless of the seed. */
   readonly tier?: boolean
+  /** If true, the nodes are in three sites regardless of the seed. */
+  readonly sites?: boolean
+  /** If true, the seed describes a run of two clusters with a link between them. */
+  readonly links?: boolean
 }
 
 /** Most seeds enable only a few kinds of faults, so that each fault hits an otherwise healthy cluster. */
-export function drawRun(seed: number, { queues = false, tier = false }: DrawOptions = {}): Draw {
+export function drawRun(seed: number, { queues = false, tier = false, sites = false }: DrawOptions = {}): Draw {
   const random = new SeededRandom(seed ^ 0x510e)
   const basic = drawFaultyRun(seed)
+  if (sites || (hasSites(seed) && !queues && !tier)) {
+    const queued = queues ? withQueues(basic, seed) : basic
+    return withObservers(withSites(tier ? withTier(queued, seed) : queued, seed), seed)
+  }
   const placed = hasSteadyLoad(seed) ? withSteadyLoad(basic, seed) : withDistances(basic, seed)
   const local = queues || hasQueues(seed) ? withQueues(placed, seed) : placed
-  const draw = tier || hasTier(seed) ? withTier(local, seed) : local
+  const draw = withObservers(tier || hasTier(seed) ? withTier(local, seed) : local, seed)
   if (random.chance(0.02)) return withOnlySlowProcesses(draw, random)
   const faults = random.chance(0.1) ? withFault(draw.faults, 'slow', random) : draw.faults
   return withScaling({ ...draw, faults, restores: drawRestores(seed, tier || hasTier(seed)) }, seed)
@@ -154,7 +163,7 @@ function drawTransactionProperties(seed: number): string[] {
   ]
 }
 
-function drawNetwork(random: SeededRandom): NetworkProfile {
+export function drawNetwork(random: SeededRandom): NetworkProfile {
   const trouble = (most: number): number => (random.chance(0.35) ? random.between(0, most) : 0)
   return {
     delayMs: {
@@ -168,7 +177,7 @@ function drawNetwork(random: SeededRandom): NetworkProfile {
   }
 }
 
-function drawDisk(random: SeededRandom): DiskProfile {
+export function drawDisk(random: SeededRandom): DiskProfile {
   return {
     syncMs: {
       least: random.between(0.1, 2),

@@ -1,6 +1,7 @@
 import type { FaultRates } from '../faults/rates.ts'
 import type { WorkloadDraw } from '../workloads/all-workloads.ts'
 import type { NetworkProfile } from '../world/network.ts'
+import type { SiteLayout } from '../world/sim-cluster.ts'
 import type { DiskProfile } from '../world/sim-disk.ts'
 import type { ClockError } from '../world/sim-process.ts'
 
@@ -10,10 +11,14 @@ export interface Distance {
 }
 
 export interface Draw extends WorkloadDraw {
-  /** The number of voters. All of them start at the beginning of the run. */
+  /** The number of nodes that start at the beginning of the run. */
   readonly nodeCount: number
+  /** How many of those nodes are voters. By default, all of them are, unless `sites` is set. */
+  readonly voterCount?: number
   /** If set, an additional non-voting broker starts this long after the faults begin. */
   readonly addedAfterMs?: number
+  /** Set if the nodes are in several sites. Only the first node of each site is then a voter. */
+  readonly sites?: SiteLayout
   readonly distances?: readonly Distance[]
   readonly network: NetworkProfile
   readonly disk: DiskProfile

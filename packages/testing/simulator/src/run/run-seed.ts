@@ -1,37 +1,18 @@
-import { type Logger, silentLogger } from '@gregor/base'
+import { silentLogger } from '@gregor/base'
 import { drainMicrotasks, inCallback } from '../io/microtasks.ts'
 import { allCheckers } from '../checkers/all-checkers.ts'
 import { createWorkloads, wholeShape } from '../workloads/all-workloads.ts'
 import { sumCounts } from '../workloads/sum-counts.ts'
 import { TopicsWorkload } from '../workloads/topics.ts'
 import { FaultInjector } from '../faults/fault-injector.ts'
-import type { FaultKind } from '../faults/rates.ts'
 import { restoreBackup } from '../faults/restore-backup.ts'
 import { Violation, type Workload } from '../types.ts'
 import type { BucketStep } from '../world/sim-bucket.ts'
 import { SimCluster } from '../world/sim-cluster.ts'
 import { Trace } from '../world/trace.ts'
-import { type DrawOptions, drawRun } from './draw.ts'
+import { drawRun } from './draw.ts'
 import type { Draw } from './drawn.ts'
-
-export interface RunOptions extends DrawOptions {
-  readonly onTrace?: (line: string) => void
-  /** Receives the nodes' log output. By default, the output is discarded. */
-  readonly logger?: (clock: () => number) => Logger
-}
-
-export interface RunReport {
-  readonly seed: number
-  readonly failure: { readonly invariant: string; readonly message: string } | undefined
-  /** The last faults, restarts and outcomes before the run ended. */
-  readonly notes: readonly string[]
-  readonly traceHash: string
-  readonly simulatedMs: number
-  readonly events: number
-  readonly faults: ReadonlyMap<FaultKind, number>
-  /** Client statistics, such as the number of acknowledged records. */
-  readonly counts: ReadonlyMap<string, number>
-}
+import { reportOf, type RunOptions, type RunReport } from './report.ts'
 
 /** How long each phase may take, in simulated time. */
 const limitsMs = { boot: 60_000, topics: 30_000, heal: 90_000, idle: 30_000, check: 120_000 }
@@ -44,12 +25,14 @@ const WORK_MS = 2_000
 
 /** Runs one seed from startup to the final checks. Never rejects, because failures are returned in the report. */
 export async function runSeed(seed: number, options: RunOptions = {}): Promise<RunReport> {
+  if (options.links === true) return (await import('../links/run-link-seed.ts')).runLinkSeed(seed, options)
   const draw = drawRun(seed, options)
   const trace = new Trace(options.onTrace)
   const cluster = new SimCluster({
     seed,
     nodeCount: draw.nodeCount + (draw.addedAfterMs === undefined ? 0 : 1),
-    voterCount: draw.nodeCount,
+    voterCount: draw.sites === undefined ? (draw.voterCount ?? draw.nodeCount) : new Set(draw.sites.ofNodes).size,
+    sites: draw.sites,
     network: draw.network,
     disk: draw.disk,
     clockError: (id) => draw.clockErrors[id - 1]!,
@@ -67,20 +50,7 @@ export async function runSeed(seed: number, options: RunOptions = {}): Promise<R
   } catch (error) {
     cluster.watch.fail(error)
   }
-  const { failure } = cluster.watch
-  return {
-    seed,
-    failure: failure && {
-      invariant: failure instanceof Violation ? failure.invariant : failure.name,
-      message: failure instanceof Violation ? failure.message : (failure.stack ?? failure.message)
-    },
-    notes: trace.notes,
-    traceHash: trace.digest(),
-    simulatedMs: cluster.time.nowMs,
-    events: cluster.time.executed,
-    faults: run.injector.struck,
-    counts: run.counts()
-  }
+  return reportOf(cluster, { faults: run.injector.struck, counts: run.counts() })
 }
 
 class Run {
@@ -106,11 +76,11 @@ class Run {
     const cluster = this.#cluster
     cluster.watch.watch(allCheckers(cluster))
     for (const { nodes, oneWayMs } of this.#draw.distances ?? []) cluster.network.setDistance(...nodes, oneWayMs)
-    const voters = cluster.nodes.slice(0, this.#draw.nodeCount)
-    for (const node of voters) node.boot()
+    const first = cluster.nodes.slice(0, this.#draw.nodeCount)
+    for (const node of first) node.boot()
     await this.#until(
       limitsMs.boot,
-      () => voters.every(({ running }) => running?.readiness.ready === true),
+      () => first.every(({ running }) => running?.readiness.ready === true),
       () => `the cluster did not start: ${this.#state()}`
     )
 

@@ -2,6 +2,7 @@ import type { Workload, WorkloadShape } from '../types.ts'
 import { createConfigsWorkload } from './configs/configs-workload.ts'
 import { type ConsumerGroupsSettings, ConsumerGroupsWorkload } from './consumer-groups/consumer-groups-workload.ts'
 import { createGroupsWorkload } from './groups/groups-workload.ts'
+import { type LevelsSettings, LevelsWorkload } from './levels.ts'
 import { createLogWorkload } from './log/log-workload.ts'
 import type { LogWorkloadSettings } from './log/settings.ts'
 import { type DrainSettings, DrainWorkload } from './moves/drain-workload.ts'
@@ -30,6 +31,8 @@ export interface WorkloadDraw {
   readonly moves: MovesSettings | undefined
   /** Undefined if no broker is drained. */
   readonly drain?: DrainSettings
+  /** Undefined if `gregor.version` is raised only as far as the other workloads need. */
+  readonly levels?: LevelsSettings
   /** Overrides the randomly chosen producer and consumer settings. */
   readonly log?: Partial<LogWorkloadSettings>
 }
@@ -54,5 +57,6 @@ export function createWorkloads(worldOf: WorldOf, draw: WorkloadDraw, environmen
     workloads.push(new MovesWorkload(worldOf('moves'), topics, moves))
   }
   if (draw.drain !== undefined) workloads.push(new DrainWorkload(worldOf('drain'), draw.drain))
+  if (draw.levels !== undefined) workloads.push(new LevelsWorkload(worldOf('levels'), draw.levels))
   return workloads
 }

@@ -43,9 +43,11 @@ export class ClientConnections {
   gone(process: SimProcess, hostRuns: boolean): void {
     if (this.#listeners.get(process.host)?.process === process) this.#listeners.delete(process.host)
     for (const connection of this.#connections) {
-      if (connection.listener.process !== process) continue
-      if (hostRuns) connection.reset()
-      else this.#network.afterKeepalive((other) => other === connection)
+      const isClient = connection.client === process
+      if (connection.listener.process !== process && !isClient) continue
+      if (!hostRuns) this.#network.afterKeepalive((other) => other === connection)
+      else if (isClient) connection.close()
+      else connection.reset()
     }
   }
 }
@@ -118,6 +120,10 @@ class Connection implements ClientConnection, Conversation {
     this.#toClient = network.openPipe(listener.process.host, client)
     network.begin(this)
     this.#toServer.send('connect', () => this.#accept())
+  }
+
+  get client(): SimProcess {
+    return this.#options.client
   }
 
   send(frame: Buffer): void {

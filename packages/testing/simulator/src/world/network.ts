@@ -31,7 +31,7 @@ export interface Conversation {
 }
 
 /** How long a silent connection counts as alive. The RPC keepalive ping is sent within 4 s and has a 4 s timeout. */
-const keepaliveMs = { least: 4_000, most: 8_500 }
+export const keepaliveMs = { least: 4_000, most: 8_500 }
 
 /** The retransmission interval for unacknowledged messages. */
 const RESEND_MS = 400

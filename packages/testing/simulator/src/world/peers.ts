@@ -1,3 +1,4 @@
+import type { Timer } from '@gregor/base'
 import {
   BrokerMessage,
   CallRequest,
@@ -23,7 +24,7 @@ import {
   type RaftBatch
 } from '@gregor/rpc'
 import type { RaftMessage } from 'raft-ts'
-import type { SimNetwork } from './network.ts'
+import { keepaliveMs, type SimNetwork } from './network.ts'
 import { type Codec, SimStream } from './peer-stream.ts'
 import { SimProcess } from './sim-process.ts'
 
@@ -206,7 +207,7 @@ export class PeerWorld {
     }
   }
 
-  /** Delivers a request and its response. If either is lost, the call fails at its deadline. */
+  /** Delivers a request and its response. If either is lost, the call fails at its deadline or a keepalive timeout. */
   #exchange<Reply>(
     from: Dialer,
     exchange: {
@@ -219,10 +220,19 @@ export class PeerWorld {
     const { process, identity, address } = from
     const to = network.resolve(process.host, address.nodeId)
     return new Promise((resolve, reject) => {
-      const timer = process.after(exchange.deadlineMs, () =>
-        reject(new PeerError('deadline', `node ${to} did not respond within ${exchange.deadlineMs} ms`))
-      )
-      const back = (label: string, deliver: () => void): void =>
+      const server = this.#servers.get(to)
+      let isLost = !network.passes(process.host, to)
+      const wait = (leftMs: number): Timer =>
+        process.after(Math.min(leftMs, keepaliveMs.most), () => {
+          if (leftMs <= keepaliveMs.most)
+            reject(new PeerError('deadline', `node ${to} did not respond within ${exchange.deadlineMs} ms`))
+          else if (isLost || server?.process.dead === true)
+            reject(new PeerError('broken', `the connection to node ${to} was lost`))
+          else timer = wait(leftMs - keepaliveMs.most)
+        })
+      let timer = wait(exchange.deadlineMs)
+      const back = (label: string, deliver: () => void): void => {
+        isLost = !network.passes(to, process.host)
         network.carry(to, process, {
           label,
           deliver: () => {
@@ -230,7 +240,7 @@ export class PeerWorld {
             deliver()
           }
         })
-      const server = this.#servers.get(to)
+      }
       if (process.dead) return
       if (server === undefined) {
         if (network.passes(process.host, to)) {
@@ -269,7 +279,8 @@ function greetingOf(identity: LocalIdentity, toNodeId: number): Greeting {
     incarnationId: identity.incarnationId,
     toNodeId,
     features: identity.features,
-    directoryId: identity.directoryId
+    directoryId: identity.directoryId,
+    rack: identity.rack
   }
 }
 

@@ -1,5 +1,5 @@
 import type { Logger } from '@gregor/base'
-import type { RunningNode } from '@gregor/server/node'
+import type { Platform, RunningNode } from '@gregor/server/node'
 import { type ClientWorld, type ObservedCluster, rackOf } from '../types.ts'
 import { ClientConnections } from './client-connections.ts'
 import { SimNetwork, type NetworkProfile } from './network.ts'
@@ -13,11 +13,19 @@ import { SimTime } from './sim-time.ts'
 import type { Trace } from './trace.ts'
 import { Watch } from './watch.ts'
 
+export interface SiteLayout {
+  /** The site of each node, in the order of the node ids. */
+  readonly ofNodes: readonly number[]
+  /** A site whose brokers get no replicas, so that it only breaks ties in the quorum. */
+  readonly witness: number | undefined
+}
+
 export interface SimClusterOptions {
   readonly seed: number
   readonly nodeCount: number
   /** The first `voterCount` nodes are voters. The rest are only brokers. By default, all nodes are voters. */
   readonly voterCount?: number
+  readonly sites?: SiteLayout | undefined
   readonly network: NetworkProfile
   readonly disk: DiskProfile
   readonly clockError: (id: number) => ClockError
@@ -29,6 +37,10 @@ export interface SimClusterOptions {
   readonly trace: Trace
   readonly drain: () => void
   readonly inCallback: <Value>(task: () => Value) => Promise<Value>
+  /** Another cluster, whose time and network this cluster shares. Node ids continue after that cluster's ids. */
+  readonly beside?: SimCluster | undefined
+  /** Returns additional parts of a node's platform. */
+  readonly extendPlatform?: (process: SimProcess) => Partial<Platform>
 }
 
 const FIRST_CLIENT_HOST = 900
@@ -46,8 +58,10 @@ export class SimCluster implements ObservedCluster {
   /** A process that is never killed. Faults and final reads use its clock. */
   readonly clock: SimProcess
   readonly trace: Trace
-  readonly #clients: ClientConnections
-  readonly #clientHosts: number[] = []
+  readonly clients: ClientConnections
+  readonly #clientHosts: number[]
+  readonly #firstId: number
+  #neighbor: SimCluster | undefined
   /** Whether data survives the loss of one disk. This requires a min.insync.replicas of at least 2 on every topic. */
   readonly toleratesLoss: boolean
   readonly logDirs: readonly string[]
@@ -55,46 +69,59 @@ export class SimCluster implements ObservedCluster {
   onlySlow = false
   /** The only node that may lose its disk in this run. */
   lossyNode: SimNode | undefined
+  readonly sites: readonly number[] | undefined
+  lostSite: number | undefined
 
   constructor(options: SimClusterOptions) {
-    const { seed, nodeCount, voterCount = nodeCount, trace } = options
+    const { seed, nodeCount, voterCount = nodeCount, trace, beside } = options
+    const firstId = (this.#firstId = (beside?.nodes.length ?? 0) + 1)
+    this.#clientHosts = beside === undefined ? [] : beside.#clientHosts
+    if (beside !== undefined) beside.#neighbor = this
     this.seed = seed
     this.trace = trace
     this.toleratesLoss = options.toleratesLoss
     this.logDirs = options.logDirs
+    this.sites = options.sites?.ofNodes
     this.random = new SeededRandom(seed)
-    this.time = new SimTime({
-      drain: options.drain,
-      inCallback: options.inCallback,
-      onEvent: ({ atMs, process, label }) => trace.add(atMs, process?.name ?? 'world', label),
-      afterEvent: ({ process }) => {
-        const node = process === undefined ? undefined : this.nodes[process.host - 1]
-        if (node !== undefined) this.watch.afterEvent(node)
-      }
-    })
-    this.network = new SimNetwork({ time: this.time, random: this.random.fork(), profile: options.network })
+    this.time =
+      beside?.time ??
+      new SimTime({
+        drain: options.drain,
+        inCallback: options.inCallback,
+        onEvent: ({ atMs, process, label }) => trace.add(atMs, process?.name ?? 'world', label),
+        afterEvent: ({ process }) => {
+          if (process !== undefined) this.#afterEvent(process.host)
+        }
+      })
+    this.network =
+      beside?.network ?? new SimNetwork({ time: this.time, random: this.random.fork(), profile: options.network })
     const peers = new PeerWorld({
       network: this.network,
       onRaftSent: ({ host }, message) => this.watch.raftSent(this.node(host), message)
     })
-    this.#clients = new ClientConnections(this.network)
+    this.clients = beside?.clients ?? new ClientConnections(this.network)
     this.bucket = new SimBucket({
       time: this.time,
       random: new SeededRandom(seed ^ 0xb0c7),
       onChange: (change) => this.watch.bucketChanged(change)
     })
-    const voters = Array.from({ length: voterCount }, (_, index) => `${index + 1}@node${index + 1}:9093`).join(',')
+    const voters = Array.from(
+      { length: voterCount },
+      (_, index) => `${firstId + index}@node${firstId + index}:9093`
+    ).join(',')
     const environment = {
       time: this.time,
       peers,
       bucket: this.bucket,
-      clients: this.#clients,
+      clients: this.clients,
+      extendPlatform: options.extendPlatform,
       watch: this.watch,
       logger: options.logger(() => this.time.nowMs),
       properties: (id: number) =>
         propertiesOf(id, voters, [
-          `process.roles=${id <= voterCount ? 'broker,controller' : 'broker'}`,
+          `process.roles=${id < firstId + voterCount ? 'broker,controller' : 'broker'}`,
           `log.dirs=${options.logDirs.join()}`,
+          ...locationOf(id, options.sites),
           ...options.properties
         ]),
       diskProfile: options.disk,
@@ -103,7 +130,7 @@ export class SimCluster implements ObservedCluster {
     }
     this.nodes = Array.from(
       { length: nodeCount },
-      (_, index) => new SimNode(index + 1, environment, this.random.fork())
+      (_, index) => new SimNode(firstId + index, environment, this.random.fork())
     )
     this.clock = new SimProcess({ name: 'observer', host: FIRST_CLIENT_HOST - 1, time: this.time })
   }
@@ -113,21 +140,27 @@ export class SimCluster implements ObservedCluster {
   }
 
   node(id: number): SimNode {
-    return this.nodes[id - 1]!
+    return this.nodes[id - this.#firstId]!
   }
 
   note(text: string): void {
     this.trace.add(this.time.nowMs, 'note', text)
   }
 
+  clientProcess(name: string): SimProcess {
+    const host = FIRST_CLIENT_HOST + this.#clientHosts.length
+    this.#clientHosts.push(host)
+    return new SimProcess({ name, host, time: this.time })
+  }
+
   clientWorld(name: string): ClientWorld {
-    const process = new SimProcess({ name, host: this.#nextClientHost(), time: this.time })
+    const process = this.clientProcess(name)
     return {
       clock: process,
       scheduler: process,
       random: this.random.fork(),
       brokerIds: this.nodes.map(({ id }) => id),
-      connect: (nodeId, handlers) => this.#clients.connect(process, nodeId, handlers),
+      connect: (nodeId, handlers) => this.clients.connect(process, nodeId, handlers),
       note: (text) => this.note(`${name}: ${text}`)
     }
   }
@@ -162,10 +195,10 @@ export class SimCluster implements ObservedCluster {
     return true
   }
 
-  #nextClientHost(): number {
-    const host = FIRST_CLIENT_HOST + this.#clientHosts.length
-    this.#clientHosts.push(host)
-    return host
+  #afterEvent(host: number): void {
+    const node = this.nodes[host - this.#firstId]
+    if (node !== undefined) this.watch.afterEvent(node)
+    else if (this.#neighbor !== undefined) this.#neighbor.#afterEvent(host)
   }
 
   /** Runs until `done` returns true, a failure occurs, or the time is up. `done` is polled periodically. */
@@ -177,10 +210,16 @@ export class SimCluster implements ObservedCluster {
   }
 }
 
+/** A site has the name of a rack, so that the clients' `client.rack` selects a replica in a site. */
+function locationOf(id: number, sites: SiteLayout | undefined): string[] {
+  const site = sites?.ofNodes[id - 1]
+  if (site === undefined) return [`broker.rack=${rackOf(id)}`]
+  return [`broker.rack=${rackOf(site)}/${id}`, ...(site === sites?.witness ? ['cordoned.log.dirs=*'] : [])]
+}
+
 function propertiesOf(id: number, voters: string, more: readonly string[]): string {
   return [
     `node.id=${id}`,
-    `broker.rack=${rackOf(id)}`,
     `listeners=PLAINTEXT://node${id}:9092,CONTROLLER://node${id}:9093`,
     'controller.listener.names=CONTROLLER',
     `controller.quorum.voters=${voters}`,

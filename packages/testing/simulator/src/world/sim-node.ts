@@ -24,6 +24,7 @@ export interface NodeEnvironment {
   readonly diskProfile: DiskProfile
   readonly clockError: (id: number) => ClockError
   readonly note: (text: string) => void
+  readonly extendPlatform?: ((process: SimProcess) => Partial<Platform>) | undefined
 }
 
 /** The maximum simulated time that a worker thread takes for one task. */
@@ -226,7 +227,7 @@ export class SimNode implements ObservedNode {
   }
 
   #world(process: SimProcess): Platform {
-    const { peers, bucket, clients, logger, watch } = this.#environment
+    const { peers, bucket, clients, logger, watch, extendPlatform } = this.#environment
     const platform = worldPlatform({
       process,
       disk: this.storage,
@@ -240,6 +241,10 @@ export class SimNode implements ObservedNode {
       onRaftWritten: (write) => watch.raftWritten(this, write),
       createClientListener: (options) => clients.listener(process, options)
     })
-    return { ...platform, openTier: (parts) => new NodeTier(bucket.attach(process), parts) }
+    return {
+      ...platform,
+      ...extendPlatform?.(process),
+      openTier: (parts) => new NodeTier(bucket.attach(process), parts)
+    }
   }
 }

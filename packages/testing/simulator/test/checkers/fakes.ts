@@ -72,7 +72,7 @@ const clock = {
 
 export function fakeCluster(nodes: readonly FakeNode[]): ObservedCluster {
   const node = (id: number): FakeNode => nodes.find((one) => one.id === id)!
-  return { clock, nodes, node, seed: 1, nowMs: 0, onlySlow: false }
+  return { clock, nodes, node, seed: 1, nowMs: 0, onlySlow: false, sites: undefined, lostSite: undefined }
 }
 
 function follower(id: number): RaftStatus {

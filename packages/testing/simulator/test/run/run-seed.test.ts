@@ -33,10 +33,30 @@ describe('a run with tiered storage', () => {
   }, 60_000)
 })
 
+describe('a run with two clusters', () => {
+  test('passes, and produces the same trace when it is repeated', async () => {
+    // This is one of the shortest seeds. Those that switch sides take several seconds.
+    const { failure, counts, traceHash } = await runSeed(48, { links: true })
+    expect(failure).toBeUndefined()
+    expect(counts.get('acknowledged')).toBeGreaterThan(0)
+    expect(await runSeed(48, { links: true })).toMatchObject({ failure: undefined, traceHash })
+  }, 60_000)
+})
+
 describe('the random run parameters', () => {
-  test('enable each kind of fault for a minority of seeds', () => {
+  const siteFaults: readonly (typeof faultKinds)[number][] = ['cutSites', 'loseSite']
+
+  test('place about one run in 40 in three sites, and enable the faults of sites in exactly these runs', () => {
+    const draws = Array.from({ length: 1_000 }, (_, seed) => drawRun(seed))
+    const withSites = draws.filter(({ sites }) => sites !== undefined)
+    expect(withSites.length).toBeGreaterThan(15)
+    expect(withSites.length).toBeLessThan(40)
+    for (const kind of siteFaults) expect(draws.filter(({ faults }) => faults.has(kind))).toEqual(withSites)
+  })
+
+  test('enable each other kind of fault for a minority of seeds', () => {
     const draws = Array.from({ length: 500 }, (_, seed) => drawRun(seed))
-    for (const kind of faultKinds) {
+    for (const kind of faultKinds.filter((one) => !siteFaults.includes(one))) {
       const having = draws.filter(({ faults }) => faults.has(kind)).length
       expect([kind, having > 50 && having < 350]).toEqual([kind, true])
     }

@@ -5,7 +5,7 @@ import { Stage } from '../support/stage.ts'
 async function outageMs(which: 'a controller' | 'a broker'): Promise<number> {
   const stage = await Stage.start({}, 3)
   // Create enough partitions that every node leads one.
-  for (const name of 'abcdef') await stage.createTopic(name, {}, 3)
+  for (const name of 'abcdefghijklmnop') await stage.createTopic(name, {}, 3)
   await stage.pass(5_000)
   const { cluster } = stage
   const active = cluster.nodes.find(({ running }) => running!.controller.isActive)!

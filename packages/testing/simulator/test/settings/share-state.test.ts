@@ -85,7 +85,7 @@ test('if there are too few brokers to create the state topic, the error names th
   const refusal = {
     errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE,
     errorMessage: expect.stringMatching(
-      /when 3 brokers are alive\. Only 1 is alive.*lower share.coordinator.state.topic.replication.factor$/
+      /when 3 brokers are alive\. Only 1 is alive.*lower share.coordinator.state.topic.replication.factor in .* restart them$/
     )
   }
   expect(await call(stage, 1, (states) => states.initialize(key, { stateEpoch: 1, startOffset: 0 }))).toMatchObject(

@@ -4,6 +4,8 @@ import { PartitionChecker } from '../../src/checkers/partitions/partition-checke
 import { Stage } from '../support/stage.ts'
 import { SteadyWriter, type WriterOptions } from './steady-writer.ts'
 
+const settings = { 'min.insync.replicas': 2, 'gregor.balance.enable': 'false' }
+
 /**
  * A cluster for latency and network failure tests. It has complete nodes, default settings and one replicated
  * partition.
@@ -22,7 +24,23 @@ export class Sites {
   }
 
   static async start(nodeCount = 3): Promise<Sites> {
-    const stage = await Stage.start({ 'min.insync.replicas': 2, 'gregor.balance.enable': 'false' }, nodeCount)
+    return Sites.#watching(await Stage.start(settings, nodeCount))
+  }
+
+  /** Nodes 1 and 4 are in site 1, nodes 2 and 5 in site 2, and node 3 in site 3. Nodes 1 to 3 are the voters. */
+  static async stretched(roundTripMs: number, more: Readonly<Record<string, string>>): Promise<Sites> {
+    const ofNodes = [1, 2, 3, 1, 2]
+    const sites = { ofNodes, witness: undefined }
+    const stage = await Stage.start({ ...settings, 'min.insync.racks': 2, ...more }, ofNodes.length, { sites })
+    for (const [one, site] of ofNodes.entries()) {
+      for (const [other, otherSite] of ofNodes.entries()) {
+        if (site !== otherSite) stage.cluster.network.setDistance(one + 1, other + 1, roundTripMs / 2)
+      }
+    }
+    return Sites.#watching(stage)
+  }
+
+  static #watching(stage: Stage): Sites {
     const checker = new PartitionChecker(stage.cluster)
     for (const node of stage.cluster.nodes) checker.started(node)
     stage.cluster.watch.watch([checker])

@@ -8,7 +8,7 @@ import { ProduceApi } from '@gregor/protocol/messages/produce'
 import type { RunningNode } from '@gregor/server/node'
 import { Client } from '../../src/index.ts'
 import { drainMicrotasks, inCallback } from '../../src/io/microtasks.ts'
-import { SimCluster } from '../../src/world/sim-cluster.ts'
+import { SimCluster, type SiteLayout } from '../../src/world/sim-cluster.ts'
 import { Trace } from '../../src/world/trace.ts'
 
 const perfect = { rate: 1, wallOffsetMs: 0 }
@@ -20,10 +20,15 @@ export class Stage {
   readonly cluster: SimCluster
   readonly #client: Client
 
-  private constructor(nodeCount: number, settings: Readonly<Record<string, string | number>>, seed: number) {
+  private constructor(
+    nodeCount: number,
+    settings: Readonly<Record<string, string | number>>,
+    { seed, sites }: { readonly seed: number; readonly sites: SiteLayout | undefined }
+  ) {
     this.cluster = new SimCluster({
       seed,
       nodeCount,
+      ...(sites && { sites, voterCount: new Set(sites.ofNodes).size }),
       network: {
         delayMs: { least: 1, most: 1 },
         raftLoss: 0,
@@ -48,9 +53,9 @@ export class Stage {
   static async start(
     settings: Readonly<Record<string, string | number>> = {},
     nodeCount = 1,
-    { seed = 1, objects = new Map<string, Buffer>() } = {}
+    { seed = 1, objects = new Map<string, Buffer>(), sites = undefined as SiteLayout | undefined } = {}
   ): Promise<Stage> {
-    const stage = new Stage(nodeCount, settings, seed)
+    const stage = new Stage(nodeCount, settings, { seed, sites })
     for (const [key, bytes] of objects) stage.cluster.bucket.objects.set(key, bytes)
     for (const node of stage.cluster.nodes) node.boot()
     await stage.until(() => stage.cluster.allServe)

@@ -205,7 +205,7 @@ describe('restore', () => {
     await old.pass(2000)
     const stage = await successor(old)
     expect((await restore(stage, { dryRun: true })).topics).toMatchObject([{ outcome: 'restored' }])
-    expect([imageOf(stage).topics.size, stage.node().tier!.claimProblem]).toEqual([
+    expect([imageOf(stage).topics.size, stage.node().tier!.bucketProblem]).toEqual([
       0,
       expect.stringMatching('belongs to')
     ])

@@ -1,23 +1,30 @@
 import type { BrokerId } from '@gregor/base'
 import { type MetadataDelta, type MetadataImage, type PartitionImage, requiredReplicas } from '@gregor/metadata'
-import { type Checker, type ObservedNode, Violation } from '../../types.ts'
+import { type Checker, MIN_INSYNC_SITES, type ObservedNode, Violation } from '../../types.ts'
 import { nameOf } from '../partitions/history.ts'
 import { minInsyncReplicasOf } from './min-insync-replicas.ts'
 
+type Sites = readonly number[] | undefined
+
 /**
  * Checks the controller's decisions. P1: a leader epoch has one leader. Leader epochs and partition epochs only
- * increase. P9: the ELR is empty while the ISR has min.insync.replicas members. No ISR contains a fenced broker.
+ * increase. P9: the ELR is empty while the ISR meets min.insync.replicas and min.insync.racks. No ISR contains a fenced broker.
  */
 export class PartitionStates implements Checker {
   /** The highest metadata index checked so far. Each index is checked on the first node that applies it. */
   #index = 0
+  readonly #sites: Sites
+
+  constructor(sites?: Sites) {
+    this.#sites = sites
+  }
 
   applied(_node: ObservedNode, delta: MetadataDelta, image: MetadataImage): void {
     if (image.appliedIndex <= this.#index) return
     this.#index = image.appliedIndex
     for (const { before, after } of delta.partitions) {
       if (before !== undefined) checkSuccession(before, after)
-      checkMembers(after, image)
+      checkMembers(after, image, this.#sites)
     }
     for (const id of delta.brokers) checkBroker(id, image)
   }
@@ -38,11 +45,12 @@ function checkSuccession(before: PartitionImage, after: PartitionImage): void {
   }
 }
 
-function checkMembers(partition: PartitionImage, image: MetadataImage): void {
+function checkMembers(partition: PartitionImage, image: MetadataImage, sites: Sites): void {
   const { isr, elr, leader, replicas } = partition
   const name = nameOf(partition)
   const minIsr = Math.min(minInsyncReplicasOf(partition, image), requiredReplicas(image, partition))
-  if (isr.length >= minIsr && elr.length > 0) {
+  const spansSites = sites === undefined || new Set(isr.map((id) => sites[id - 1])).size >= MIN_INSYNC_SITES
+  if (isr.length >= minIsr && spansSites && elr.length > 0) {
     throw new Violation(
       'P9',
       `${name} has ELR [${elr.join()}], although its ISR [${isr.join()}] meets the minimum of ${minIsr}`

@@ -56,7 +56,7 @@ export interface PartitionHistory {
   readonly left: Set<number>
   /**
    * True if the topic has never allowed unclean elections and has never allowed writes to be acknowledged before they
-   * are flushed. In that case, committed records must survive.
+   * are flushed, and if no link has reset its log. In that case, committed records must survive.
    */
   strict: boolean
 }

@@ -13,9 +13,10 @@ import type { HostedLog, PartitionHistory } from './history.ts'
 import { checkFenced, LeaderCompleteness } from './leader-completeness.ts'
 import { LogBounds } from './log-bounds.ts'
 import { OneLeaderPerEpoch } from './one-leader-per-epoch.ts'
-import { hasMoved, hostedLog, noteCopy, noteExposed, noteLastFlush, positionOf } from './positions.ts'
+import { hasMoved, hostedLog, isMirrorReset, noteCopy, noteExposed, noteLastFlush, positionOf } from './positions.ts'
 import type { PartitionRule } from './rule.ts'
 import { StableOffset } from './stable-offset.ts'
+import { SurvivesSiteLoss } from './survives-site-loss.ts'
 import { TierSafety } from './tier-safety.ts'
 
 /** A replica that a process hosts, or will host once its log is open. */
@@ -49,7 +50,8 @@ export class PartitionChecker implements Checker {
       new LeaderCompleteness(),
       new BatchFollower(new BatchIdentity()),
       new StableOffset(),
-      new CommittedIsDurable(cluster)
+      new CommittedIsDurable(cluster),
+      new SurvivesSiteLoss(cluster)
     ]
     this.#histories = new Histories((history) => {
       for (const rule of this.#rules) rule.changed?.(history)
@@ -71,6 +73,9 @@ export class PartitionChecker implements Checker {
   }
 
   stopped(node: ObservedNode): void {
+    // The process may have finished a sync and acknowledged it in the event in which it stopped.
+    for (const { hosted } of this.#watched.get(node.id)?.hostings.values() ?? [])
+      if (hosted !== undefined) noteLastFlush(hosted)
     this.#watched.delete(node.id)
   }
 
@@ -142,7 +147,14 @@ export class PartitionChecker implements Checker {
     Object.assign(hosted, positionOf(hosted.log))
     noteCopy(hosted)
     noteExposed(hosted)
-    for (const rule of this.#rules) rule.moved?.(hosted, { logStart, localStart, highWatermark, flushed, logEnd })
+    const before = { logStart, localStart, highWatermark, flushed, logEnd }
+    if (isMirrorReset(hosted, before)) {
+      hosted.history.strict = false
+      // The high watermark of a restarted log begins at the log start, which commits no record.
+      before.highWatermark = Math.max(Math.min(highWatermark, hosted.highWatermark), hosted.logStart)
+      before.logStart = Math.min(logStart, hosted.logStart)
+    }
+    for (const rule of this.#rules) rule.moved?.(hosted, before)
   }
 
   /** Runs after the logs have been observed, so that the rules see each new leader's current log. */

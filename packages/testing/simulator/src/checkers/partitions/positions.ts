@@ -1,4 +1,5 @@
 import type { PartitionLog } from '@gregor/log'
+import { isReadOnly, mirrorOf } from '@gregor/metadata'
 import type { ObservedNode } from '../../types.ts'
 import type { Copy, HostedLog, LogPosition, PartitionHistory } from './history.ts'
 
@@ -24,6 +25,15 @@ export function hasMoved({ log, logEnd, highWatermark, flushed, logStart, localS
     log.logStartOffset !== logStart ||
     log.localStartOffset !== localStart
   )
+}
+
+/** Whether a link has cut the log of a mirror's leader, or has restarted that log beyond its end. */
+export function isMirrorReset(
+  { node, history, leaderEpoch, logStart, logEnd }: HostedLog,
+  before: LogPosition
+): boolean {
+  if (leaderEpoch < 0 || (logEnd >= before.logEnd && logStart <= before.logEnd)) return false
+  return isReadOnly(mirrorOf(node.running!.controller.image, history.state.topicId))
 }
 
 /** Flushed data stays durable until it is truncated, even if a later process reports a lower flushed offset. */

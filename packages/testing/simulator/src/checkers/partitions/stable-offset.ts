@@ -1,5 +1,5 @@
 import { Violation } from '../../types.ts'
-import { type Batch, type HostedLog, whereOf } from './history.ts'
+import { type Batch, type HostedLog, type LogPosition, whereOf } from './history.ts'
 import type { PartitionRule } from './rule.ts'
 
 /**
@@ -7,8 +7,10 @@ import type { PartitionRule } from './rule.ts'
  * watermark. A transaction is undecided until its marker is committed.
  */
 export class StableOffset implements PartitionRule {
-  moved(hosted: HostedLog): void {
+  moved(hosted: HostedLog, before: LogPosition): void {
     const { copy, log, logStart, highWatermark, serves } = hosted
+    // Only the leader of a mirror cuts its log, and it rejects fetches until it has reloaded the transactions.
+    if (hosted.logEnd < before.logEnd) return
     if (!serves || copy.batches === undefined || copy.batches[0]?.baseOffset !== logStart) return
     const expected = stableEnd(copy.batches, highWatermark)
     if (expected === undefined || log.lastStableOffset === expected) return

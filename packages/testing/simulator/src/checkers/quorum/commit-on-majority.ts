@@ -1,4 +1,4 @@
-import type { ConfState, RaftMessage, RaftStatus } from 'raft-ts'
+import type { AppendMessage, ConfState, RaftMessage, RaftStatus } from 'raft-ts'
 import { Violation } from '../../types.ts'
 import type { Member, QuorumRule } from './rule.ts'
 
@@ -24,6 +24,7 @@ export class CommitOnMajority implements QuorumRule {
 
   sent(member: Member, message: RaftMessage): void {
     if (message.type === 'append' || message.type === 'heartbeat') this.#checkAnnounced(member, message)
+    if (message.type === 'append' && message.leader !== undefined) this.#checkRelayed(message)
     const { node, log } = member
     if (message.type !== 'appendResponse' || message.reject || message.index <= log.lastIndex) return
     if (node.durableVote !== undefined && message.term < node.durableVote.term) return
@@ -50,6 +51,12 @@ export class CommitOnMajority implements QuorumRule {
     if (held === undefined || held === term) return
     const entry = `entry ${commit} of term ${held}`
     throw new Violation('R7', `node ${node.id} announced that ${entry} is committed while leader in term ${term}`)
+  }
+
+  #checkRelayed({ from, entries }: AppendMessage): void {
+    const index = entries.at(-1)?.index ?? 0
+    if (index <= Math.max(this.#reported, this.#committed)) return
+    throw new Violation('R7', `node ${from} relayed entry ${index}, which is not committed`)
   }
 
   #checkCommit({ node, log }: Member, { commitIndex, durableIndex, term, confState }: RaftStatus): void {

@@ -4,7 +4,8 @@ import type { Member, QuorumRule } from './rule.ts'
 
 /**
  * R1: there is at most one leader per term (Raft §5.2). R11: a member that has restarted never resumes leadership in
- * the same term, because it has lost its leader state. Any member that sends leader messages is considered a leader.
+ * the same term, because it has lost its leader state. Any member that sends leader messages is considered a leader,
+ * unless it relays them.
  */
 export class OneLeaderPerTerm implements QuorumRule {
   readonly #leaders = new Map<number, { readonly id: number; readonly incarnation: number }>()
@@ -13,7 +14,13 @@ export class OneLeaderPerTerm implements QuorumRule {
     if (role === 'leader') this.#claim(member, term)
   }
 
-  sent(member: Member, { type, term }: RaftMessage): void {
+  sent(member: Member, message: RaftMessage): void {
+    const { type, term } = message
+    const relayedFor = type === 'append' || type === 'heartbeat' ? message.leader : undefined
+    if (relayedFor !== undefined) {
+      if (this.#leaders.get(term)?.id === relayedFor) return
+      throw new Violation('R1', `node ${member.node.id} relays for node ${relayedFor}, which never led in term ${term}`)
+    }
     if (type === 'append' || type === 'heartbeat' || type === 'snapshot' || type === 'timeoutNow') {
       this.#claim(member, term)
     }

@@ -1,6 +1,6 @@
 import { groupBy } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
-import type { AcknowledgementBatch } from '@gregor/protocol/messages/share-acknowledge'
+import type { AcknowledgementBatchInput } from '@gregor/protocol/messages/share-acknowledge'
 import { type Acknowledgement, AcknowledgeType, type Delivery, type Verdict } from '../history.ts'
 
 /** A record that a worker believes it has locked. */
@@ -39,7 +39,7 @@ export class SentAcknowledgements {
    * Adjacent offsets form one batch. A batch has one acknowledgement type per offset, or a single type if it is the
    * same for all offsets.
    */
-  batchesOf(partition: number): AcknowledgementBatch[] {
+  batchesOf(partition: number): AcknowledgementBatchInput[] {
     const runs: { firstOffset: number; lastOffset: number; types: number[] }[] = []
     for (const { delivery, verdict } of this.#decisions.get(partition) ?? []) {
       const { offset } = delivery

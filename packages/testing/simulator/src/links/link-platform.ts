@@ -1,0 +1,39 @@
+import { BrokerConnection, type Dial, handshake } from '@gregor/client'
+import { HttpService, LinkWire, serveRequest } from '@gregor/http/server'
+import { startLinks } from '@gregor/server/links'
+import type { Platform } from '@gregor/server/node'
+import type { ClientConnections } from '../world/client-connections.ts'
+import type { SimProcess } from '../world/sim-process.ts'
+
+/** The same timeout as in `dialFromClientFile`. */
+const SOURCE_TIMEOUT_MS = 10_000
+
+/** Connects Gregor's own client to the simulated network, in which node 4 has the host name `node4`. */
+export function dialFrom(process: SimProcess, connections: ClientConnections, timeoutMs: number): Dial {
+  return async (address) => {
+    const broker = Number(address.host.slice('node'.length))
+    const wire = new LinkWire({
+      broker,
+      clientId: process.name,
+      timeoutMs,
+      scheduler: process,
+      open: ({ onFrame, onEnd }) =>
+        connections.connect(process, broker, { onFrame, onClosed: () => onEnd('the connection was closed') })
+    })
+    return new BrokerConnection(wire, address, await handshake(wire, address))
+  }
+}
+
+/** Gives a node links. They need the HTTP service only for the client with which a broker calls its own cluster. */
+export function linkPlatform(process: SimProcess, connections: ClientConnections): Partial<Platform> {
+  return {
+    openHttp: async (parts) => {
+      const node = { ...parts.node, version: 'simulated', connectionsMax: 0, recordsIn: () => 0 }
+      const listeners = [{ name: 'PLAINTEXT', address: process.name, clientAuth: undefined, sasl: undefined }]
+      const service = new HttpService({ ...parts, node, listeners, streamsMax: 0, loadRoutes: async () => [] })
+      return { service, serve: (exchange) => serveRequest(service, exchange) }
+    },
+    openLinks: (parts) =>
+      startLinks(parts, { dialSource: async () => dialFrom(process, connections, SOURCE_TIMEOUT_MS) })
+  }
+}

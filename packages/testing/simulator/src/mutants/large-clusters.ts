@@ -1,0 +1,60 @@
+import type { Mutant } from './mutant.ts'
+
+export const largeClusterMutants: readonly Mutant[] = [
+  {
+    name: 'relay-sends-uncommitted',
+    in: 'trySendAppend',
+    find: 'isRelay ? core.log.committed : core.log.lastIndex()',
+    replace: 'core.log.lastIndex()',
+    breaks: 'A voter relays entries that are not committed.',
+    violates: ['R7']
+  },
+  {
+    name: 'relay-taken-for-leader',
+    in: 'leaderOf',
+    find: 'message.leader ?? message.from',
+    replace: 'message.from',
+    breaks: 'A broker takes the voter that relays the metadata for the active controller.',
+    violates: ['L1']
+  },
+  {
+    name: 'relay-keeps-learner',
+    in: 'serveDirectly',
+    find: 'progress.relay = noNode;',
+    replace: '',
+    breaks: 'The leader never takes a broker back from a voter that has stopped relaying.',
+    violates: ['L1']
+  },
+  {
+    name: 'change-omits-empty-list',
+    in: 'ifChanged',
+    find: 'sameBrokers(before, after) ? undefined : after',
+    replace: 'sameBrokers(before, after) || after.length === 0 ? undefined : after',
+    breaks: 'A partition change cannot empty the ISR or the list of eligible replicas.',
+    violates: ['L1', 'P7', 'P9']
+  },
+  {
+    name: 'snapshot-of-changing-image',
+    in: 'imageRecords',
+    find: 'partitions: partitions.slice()',
+    replace: 'partitions: partitions',
+    breaks: 'A snapshot includes changes that were applied while it was being encoded.',
+    violates: ['R8'],
+    outside: {
+      suite: 'packages/broker/metadata/test/snapshot-codec.test.ts',
+      why: 'Simulated images fit in one slice, so a partition rarely changes during a snapshot that is later loaded.'
+    }
+  },
+  {
+    name: 'downgrade-keeps-entries',
+    in: 'entriesToKeep',
+    find: 'Math.max(log.firstIndex(), this.#discardIndex + 1)',
+    replace: 'log.firstIndex()',
+    breaks: 'After a downgrade, the metadata log still has records that the earlier version cannot read.',
+    violates: ['L1'],
+    outside: {
+      suite: 'packages/testing/simulator/test/scale/control-plane.test.ts',
+      why: 'All simulated nodes run the current version, which can read those records.'
+    }
+  }
+]
