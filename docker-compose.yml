@@ -6,6 +6,9 @@
 #
 # A second cluster encrypts all traffic and requires clients to log in. Run `deploy/docker/secured/create-secrets.sh`,
 # then `docker-compose up -d secured-1 secured-2 secured-3`. Its console is at https://127.0.0.1:9654.
+#
+# `--profile standby` adds a cluster for the drill in docs/operate/failover-drill.md. Clients on the host connect to
+# 127.0.0.1:29192, and its console is at http://127.0.0.1:9664.
 x-broker: &broker
   image: gregor:local
   # The broker must not be PID 1, because the watchdog cannot kill PID 1 from inside the container.
@@ -73,6 +76,36 @@ services:
       - ./deploy/docker/secured/server.properties:/etc/gregor/server.properties:ro
       - ./deploy/docker/secured/secrets/brokers:/etc/gregor/secrets:ro
 
+  standby-1:
+    <<: *broker
+    profiles: [standby]
+    hostname: standby-1
+    environment: { NODE_ID: 1, EXTERNAL_PORT: 29192 }
+    ports: ['127.0.0.1:29192:29192', '127.0.0.1:9664:9644']
+    volumes:
+      - standby-1:/var/lib/gregor
+      - ./deploy/docker/standby.properties:/etc/gregor/server.properties:ro
+
+  standby-2:
+    <<: *broker
+    profiles: [standby]
+    hostname: standby-2
+    environment: { NODE_ID: 2, EXTERNAL_PORT: 29193 }
+    ports: ['127.0.0.1:29193:29193', '127.0.0.1:9665:9644']
+    volumes:
+      - standby-2:/var/lib/gregor
+      - ./deploy/docker/standby.properties:/etc/gregor/server.properties:ro
+
+  standby-3:
+    <<: *broker
+    profiles: [standby]
+    hostname: standby-3
+    environment: { NODE_ID: 3, EXTERNAL_PORT: 29194 }
+    ports: ['127.0.0.1:29194:29194', '127.0.0.1:9666:9644']
+    volumes:
+      - standby-3:/var/lib/gregor
+      - ./deploy/docker/standby.properties:/etc/gregor/server.properties:ro
+
   prometheus:
     profiles: [observability]
     image: prom/prometheus:v3.5.0
@@ -107,4 +140,7 @@ volumes:
   secured-1:
   secured-2:
   secured-3:
+  standby-1:
+  standby-2:
+  standby-3:
   metrics:

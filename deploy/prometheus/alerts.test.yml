@@ -95,15 +95,17 @@ tests:
   - name: a transaction raises an alert only after it has been open for 15 minutes
     interval: 1m
     input_series:
-      - series: 'kafka_cluster_partition_laststableoffsetlag{job="gregor", instance="a:9644", topic="t", partition="0"}'
-        values: '5x10 0 7x20'
+      - series: 'gregor_cluster_info{job="gregor", instance="a:9644", cluster_id="one"}'
+        values: '1x35'
+      - series: 'gregor_replication_blocked_offset{job="gregor", instance="a:9644", topic="t", partition="0"}'
+        values: '5x10 7x20'
     alert_rule_test:
       - eval_time: 14m
         alertname: GregorTransactionHangs
       - eval_time: 27m
         alertname: GregorTransactionHangs
         exp_alerts:
-          - exp_labels: { severity: warning, job: gregor, topic: t, partition: '0' }
+          - exp_labels: { severity: warning, job: gregor, cluster_id: one, topic: t, partition: '0' }
             exp_annotations:
               summary: 'An open transaction blocks t-0'
               description: 'Consumers with read_committed have received no new records for 15 minutes.'

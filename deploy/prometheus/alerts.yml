@@ -1,20 +1,79 @@
 # Alerts on Gregor's metrics (docs/reference/metrics.md). Each alert links to its runbook (docs/runbooks).
 # Names, thresholds and severities match docs/reference/health.md. Each rule ends with a comparison to a number,
 # because the tests also evaluate each expression without that final comparison.
+#
+# The rules work under any job name. They keep clusters apart by the labels `job`, `namespace` and `cluster`, and by the
+# cluster id that the brokers report. `node` identifies a broker on a host that runs several brokers. Prometheus renames
+# that label to `exported_node` if the target has its own `node` label.
 groups:
   - name: availability
     rules:
+      # One series for each target that is a Gregor node. A target that is down exports no metrics, so the rule
+      # remembers it. A target that has never responded can be recognized only by its labels.
+      - record: gregor:target
+        expr: >-
+          group by (cluster, job, namespace, instance, cluster_id) (gregor_cluster_info)
+          or on (cluster, job, instance)
+          group by (cluster, job, namespace, instance) (gregor_memory_limit_bytes or gregor_host_broker_up)
+          or on (cluster, job, instance)
+          (last_over_time(gregor:target[1d]) and on (cluster, job, instance) up == 0)
+          or on (cluster, job, instance)
+          group by (cluster, job, namespace, instance) (up{job=~"(.+/)?gregor"} or up{app_kubernetes_io_name="gregor"})
+
+      # Apache Kafka uses the same kafka_* metric names, so the alerts exclude all targets that are not Gregor nodes.
+      - record: gregor:foreign_target
+        expr: >-
+          group by (job, instance) (last_over_time(up[15m]))
+          unless on (job, instance) last_over_time(gregor:target[15m])
+
+      - record: gregor:active_controllers
+        expr: >-
+          sum by (cluster, job, namespace, cluster_id) (
+            kafka_controller_kafkacontroller_activecontrollercount
+            * on (cluster, job, instance, node, exported_node) group_left (cluster_id) gregor_cluster_info
+            or ignoring (cluster_id)
+            (kafka_controller_kafkacontroller_activecontrollercount unless on (job, instance) gregor:foreign_target)
+          )
+
+      # Counts the targets of each cluster. The count is 0 for a cluster that was seen in the last day, unless its
+      # addresses are still scraped or it has moved to another job. It is also 0 if there is no Gregor target at all.
+      - alert: GregorTargetsMissing
+        expr: >-
+          (
+            count by (cluster, job, namespace, cluster_id) (gregor:target)
+            or 0 * group by (cluster, job, namespace, cluster_id) (
+              (
+                last_over_time(gregor:target{cluster_id!=""}[1d])
+                or on (cluster, job, namespace) last_over_time(gregor:target[1d])
+              )
+              unless on (cluster, job, instance) gregor:target
+              unless on (cluster_id) gregor:target{cluster_id!=""}
+              unless on (cluster, job, namespace, cluster_id) group by (cluster, job, namespace) (gregor:target)
+            )
+            or on () vector(0)
+          ) == 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: 'Prometheus has no targets for {{ with $labels.cluster_id }}cluster {{ . }}{{ else }}Gregor{{ end }}'
+          description: 'The brokers are gone, or service discovery does not find them. No other alert can fire for this cluster.'
+          runbook_url: docs/runbooks/targets-missing.md
+
       - alert: GregorBrokerDown
-        expr: up{job="gregor"} == 0
+        expr: ((up and on (cluster, job, instance) gregor:target) or gregor_host_broker_up) == 0
         for: 30s
         labels: { severity: critical }
         annotations:
-          summary: 'Broker {{ $labels.instance }} does not respond'
+          summary: 'Broker {{ $labels.instance }}{{ with $labels.node }} (node {{ . }}){{ end }} does not respond'
           description: 'The process has exited, is frozen or is unreachable. Other brokers take over its partitions, with one replica fewer.'
           runbook_url: docs/runbooks/broker-down.md
 
       - alert: GregorBrokerFenced
-        expr: max by (job) (kafka_controller_kafkacontroller_fencedbrokercount{job="gregor"}) > 0
+        expr: >-
+          max by (cluster, job, namespace) (
+            kafka_controller_kafkacontroller_fencedbrokercount
+            unless on (job, instance) gregor:foreign_target
+          ) > 0
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -22,8 +81,15 @@ groups:
           description: 'These brokers send no heartbeats or have not caught up with the metadata, so they lead no partitions.'
           runbook_url: docs/runbooks/broker-fenced.md
 
+      # New nodes and older versions report no cluster id, so they may belong to any cluster of their job.
       - alert: GregorNoActiveController
-        expr: sum by (job) (kafka_controller_kafkacontroller_activecontrollercount{job="gregor"}) == 0
+        expr: >-
+          (
+            gregor:active_controllers
+            unless on (cluster, job, namespace) (
+              gregor:active_controllers > 0 and on (cluster, job, namespace) gregor:active_controllers{cluster_id=""}
+            )
+          ) == 0
         for: 15s
         labels: { severity: critical }
         annotations:
@@ -32,16 +98,20 @@ groups:
           runbook_url: docs/runbooks/no-active-controller.md
 
       - alert: GregorSeveralActiveControllers
-        expr: sum by (job) (kafka_controller_kafkacontroller_activecontrollercount{job="gregor"}) > 1
+        expr: gregor:active_controllers > 1
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: '{{ $value }} nodes report that they are the active controller'
-          description: 'One node is isolated from the rest, or Prometheus scrapes two clusters as one job.'
+          description: 'One node is isolated from the rest or is frozen.'
           runbook_url: docs/runbooks/several-active-controllers.md
 
       - alert: GregorOfflinePartitions
-        expr: max by (job) (kafka_controller_kafkacontroller_offlinepartitionscount{job="gregor"}) > 0
+        expr: >-
+          max by (cluster, job, namespace) (
+            kafka_controller_kafkacontroller_offlinepartitionscount
+            unless on (job, instance) gregor:foreign_target
+          ) > 0
         for: 15s
         labels: { severity: critical }
         annotations:
@@ -50,7 +120,11 @@ groups:
           runbook_url: docs/runbooks/offline-partitions.md
 
       - alert: GregorUnderMinIsr
-        expr: sum by (job) (kafka_server_replicamanager_underminisrpartitioncount{job="gregor"}) > 0
+        expr: >-
+          sum by (cluster, job, namespace) (
+            kafka_server_replicamanager_underminisrpartitioncount
+            unless on (job, instance) gregor:foreign_target
+          ) > 0
         for: 30s
         labels: { severity: critical }
         annotations:
@@ -61,7 +135,11 @@ groups:
   - name: replication
     rules:
       - alert: GregorUnderReplicated
-        expr: sum by (job) (kafka_server_replicamanager_underreplicatedpartitions{job="gregor"}) > 0
+        expr: >-
+          sum by (cluster, job, namespace) (
+            kafka_server_replicamanager_underreplicatedpartitions
+            unless on (job, instance) gregor:foreign_target
+          ) > 0
         for: 1m
         labels: { severity: warning }
         annotations:
@@ -69,9 +147,20 @@ groups:
           description: 'These partitions are available, but one more failure may stop their writes or take them offline.'
           runbook_url: docs/runbooks/under-replicated.md
 
+      # Stopping a broker shrinks the ISRs of all its partitions at once, so single stops and restarts are ignored.
+      # A broker that also restarted twice earlier in the hour is in a crash loop, and does not suppress the alert.
       - alert: GregorIsrFlapping
         expr: >-
-          sum by (instance) (increase(kafka_server_replicamanager_isrshrinks_total{job="gregor"}[10m])) > 20
+          (
+            increase(kafka_server_replicamanager_isrshrinks_total[10m])
+            and changes(kafka_server_replicamanager_isrshrinks_total[10m]) > 2
+            unless on (job, instance) gregor:foreign_target
+            unless on (cluster, job, namespace) (
+              time() - process_start_time_seconds < 600
+              unless changes(process_start_time_seconds[45m] offset 15m) > 1
+              and on (cluster, job, instance) gregor:target
+            )
+          ) > 20
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -79,8 +168,16 @@ groups:
           description: 'ISRs shrank {{ $value }} times in ten minutes. A follower, its network or its disk is overloaded.'
           runbook_url: docs/runbooks/isr-flapping.md
 
+      # A new replica lags by the whole log, so new replicas are ignored while their leader is copying records to them.
       - alert: GregorReplicaLag
-        expr: max by (job, follower) (gregor_replication_follower_lag_records{job="gregor"}) > 100000
+        expr: >-
+          max by (cluster, job, namespace, follower) (
+            (
+              gregor_replication_follower_existing_lag_records
+              and ignoring (follower) rate(kafka_server_brokertopicmetrics_reassignmentbytesout_total[5m]) > 0
+            )
+            or gregor_replication_follower_lag_records
+          ) > 100000
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -88,17 +185,33 @@ groups:
           description: 'The follower cannot keep up with the producers, or is not replicating at all.'
           runbook_url: docs/runbooks/replica-lag.md
 
+      # increase() misses what a process counted before its first scrape, so a new process reports its whole count.
       - alert: GregorUncleanElection
         expr: >-
-          sum by (job) (increase(kafka_controller_controllerstats_uncleanleaderelections_total{job="gregor"}[15m])) > 0
+          sum by (cluster, job, namespace) (
+            (
+              (kafka_controller_controllerstats_uncleanleaderelections_total > 0
+                and time() - process_start_time_seconds < 900)
+              or increase(kafka_controller_controllerstats_uncleanleaderelections_total[15m])
+            ) unless on (job, instance) gregor:foreign_target
+          ) > 0
         labels: { severity: critical }
         annotations:
           summary: 'An out-of-sync replica became the leader of a partition'
           description: 'Acknowledged records may be lost.'
           runbook_url: docs/runbooks/unclean-election.md
 
+      # This series gets one sample per evaluation. The alert compares the last two samples, so it notices every advance
+      # of the offset, whatever the scrape interval and the evaluation interval are.
+      - record: gregor:blocked_offset
+        expr: >-
+          max by (cluster, job, namespace, cluster_id, topic, partition) (
+            gregor_replication_blocked_offset
+            * on (cluster, job, instance, node, exported_node) group_left (cluster_id) gregor_cluster_info
+          )
+
       - alert: GregorTransactionHangs
-        expr: max by (job, topic, partition) (kafka_cluster_partition_laststableoffsetlag{job="gregor"}) > 0
+        expr: (idelta(gregor:blocked_offset[10m]) and gregor:blocked_offset) == 0
         for: 15m
         labels: { severity: warning }
         annotations:
@@ -110,7 +223,10 @@ groups:
     rules:
       - alert: GregorControllerUnstable
         expr: >-
-          max by (job) (increase(kafka_controller_kafkacontroller_newactivecontrollerscount{job="gregor"}[15m])) > 5
+          max by (cluster, job, namespace) (
+            increase(kafka_controller_kafkacontroller_newactivecontrollerscount[15m])
+            unless on (job, instance) gregor:foreign_target
+          ) > 5
         for: 1m
         labels: { severity: warning }
         annotations:
@@ -119,7 +235,7 @@ groups:
           runbook_url: docs/runbooks/controller-unstable.md
 
       - alert: GregorQuorumMemberLags
-        expr: max by (job, member) (gregor_raft_member_lag_entries{job="gregor"}) > 1000
+        expr: max by (cluster, job, namespace, member) (gregor_raft_member_lag_entries) > 1000
         for: 1m
         labels: { severity: warning }
         annotations:
@@ -128,7 +244,11 @@ groups:
           runbook_url: docs/runbooks/quorum-member-lags.md
 
       - alert: GregorMetadataSlow
-        expr: max by (job) (kafka_server_raft_metrics_commit_latency_avg{job="gregor"}) > 500
+        expr: >-
+          max by (cluster, job, namespace) (
+            kafka_server_raft_metrics_commit_latency_avg
+            unless on (job, instance) gregor:foreign_target
+          ) > 500
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -139,7 +259,7 @@ groups:
   - name: disks
     rules:
       - alert: GregorLogDirOffline
-        expr: kafka_log_logmanager_offlinelogdirectorycount{job="gregor"} > 0
+        expr: (kafka_log_logmanager_offlinelogdirectorycount unless on (job, instance) gregor:foreign_target) > 0
         labels: { severity: critical }
         annotations:
           summary: '{{ $value }} log directories of {{ $labels.instance }} are offline'
@@ -147,15 +267,16 @@ groups:
           runbook_url: docs/runbooks/log-dir-offline.md
 
       - alert: GregorDiskShort
-        expr: gregor_log_dir_short{job="gregor"} > 0
+        expr: gregor_log_dir_short > 0
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.instance }} rejects records because {{ $labels.dir }} is nearly full'
           description: 'The free space is below log.dir.reserved.bytes.'
           runbook_url: docs/runbooks/disk-short.md
 
+      # Without the second operand, the prediction would continue for an hour after a pod is gone.
       - alert: GregorDiskFills
-        expr: predict_linear(gregor_log_dir_free_bytes{job="gregor"}[1h], 6 * 3600) < 0
+        expr: (predict_linear(gregor_log_dir_free_bytes[1h], 6 * 3600) and gregor_log_dir_free_bytes) < 0
         for: 30m
         labels: { severity: warning }
         annotations:
@@ -164,7 +285,7 @@ groups:
           runbook_url: docs/runbooks/disk-fills.md
 
       - alert: GregorBucketFails
-        expr: sum by (job, cause) (gregor_tier_failure_causes{job="gregor"}) > 0
+        expr: sum by (cluster, job, namespace, cause) (gregor_tier_failure_causes) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -173,7 +294,7 @@ groups:
           runbook_url: docs/runbooks/bucket-fails.md
 
       - alert: GregorUploadsBehind
-        expr: max by (job, topic) (gregor_tier_uploads_behind_seconds{job="gregor"}) > 1800
+        expr: max by (cluster, job, namespace, topic) (gregor_tier_uploads_behind_seconds) > 1800
         for: 1m
         labels: { severity: warning }
         annotations:
@@ -181,10 +302,16 @@ groups:
           description: 'Brokers keep each segment until it is uploaded, so their disks are filling up.'
           runbook_url: docs/runbooks/uploads-behind.md
 
+      # A broker usually finds damage while it starts, which is before its first scrape.
       - alert: GregorLogDamaged
         expr: >-
-          sum by (job, instance) (increase(gregor_log_damaged_batches_total{job="gregor"}[1h]))
-          + sum by (job, instance) (increase(gregor_metadata_log_losses_total{job="gregor"}[1h])) > 0
+          (
+            (gregor_log_damaged_batches_total > 0 and time() - process_start_time_seconds < 3600)
+            or increase(gregor_log_damaged_batches_total[1h])
+          ) + (
+            (gregor_metadata_log_losses_total > 0 and time() - process_start_time_seconds < 3600)
+            or increase(gregor_metadata_log_losses_total[1h])
+          ) > 0
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} found corrupt data on its disks'
@@ -192,7 +319,7 @@ groups:
           runbook_url: docs/runbooks/log-damaged.md
 
       - alert: GregorLogFailed
-        expr: gregor_log_failed{job="gregor"} > 0
+        expr: gregor_log_failed > 0
         for: 2m
         labels: { severity: warning }
         annotations:
@@ -201,8 +328,7 @@ groups:
           runbook_url: docs/runbooks/log-failed.md
 
       - alert: GregorFlushSlow
-        expr: >-
-          histogram_quantile(0.99, sum by (job, instance, le) (rate(gregor_log_flush_seconds_bucket{job="gregor"}[5m]))) > 0.5
+        expr: histogram_quantile(0.99, rate(gregor_log_flush_seconds_bucket[5m])) > 0.5
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -213,7 +339,7 @@ groups:
   - name: load
     rules:
       - alert: GregorEventLoopBusy
-        expr: rate(gregor_event_loop_busy_seconds_total{job="gregor"}[5m]) > 0.9
+        expr: rate(gregor_event_loop_busy_seconds_total[5m]) > 0.9
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -222,8 +348,7 @@ groups:
           runbook_url: docs/runbooks/event-loop-busy.md
 
       - alert: GregorEventLoopDelayed
-        expr: >-
-          histogram_quantile(0.99, sum by (job, instance, le) (rate(gregor_event_loop_delay_seconds_bucket{job="gregor"}[5m]))) > 0.25
+        expr: histogram_quantile(0.99, rate(gregor_event_loop_delay_seconds_bucket[5m])) > 0.25
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -231,9 +356,11 @@ groups:
           description: 'Requests are delayed by the same amount. The controller may fence a broker that misses its heartbeats.'
           runbook_url: docs/runbooks/event-loop-delayed.md
 
+      # The processes of a host share one limit.
       - alert: GregorMemoryHigh
         expr: >-
-          gregor_memory_bytes{job="gregor",kind="resident"} / ignoring (kind) gregor_memory_limit_bytes{job="gregor"} > 0.9
+          sum without (kind, node, exported_node) (gregor_memory_bytes{kind="resident"})
+          / max without (node, exported_node) (gregor_memory_limit_bytes) > 0.9
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -243,7 +370,10 @@ groups:
 
       - alert: GregorProduceFails
         expr: >-
-          sum by (job, instance) (rate(kafka_server_brokertopicmetrics_failedproducerequests_total{job="gregor",topic=""}[5m])) > 0
+          (
+            rate(kafka_server_brokertopicmetrics_failedproducerequests_total{topic=""}[5m])
+            unless on (job, instance) gregor:foreign_target
+          ) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -253,7 +383,10 @@ groups:
 
       - alert: GregorFetchFails
         expr: >-
-          sum by (job, instance) (rate(kafka_server_brokertopicmetrics_failedfetchrequests_total{job="gregor",topic=""}[5m])) > 0
+          (
+            rate(kafka_server_brokertopicmetrics_failedfetchrequests_total{topic=""}[5m])
+            unless on (job, instance) gregor:foreign_target
+          ) > 0
         for: 5m
         labels: { severity: critical }
         annotations:
@@ -263,7 +396,10 @@ groups:
 
       - alert: GregorPreferredLeaders
         expr: >-
-          max by (job) (kafka_controller_kafkacontroller_preferredreplicaimbalancecount{job="gregor"}) > 0
+          max by (cluster, job, namespace) (
+            kafka_controller_kafkacontroller_preferredreplicaimbalancecount
+            unless on (job, instance) gregor:foreign_target
+          ) > 0
         for: 30m
         labels: { severity: info }
         annotations:
@@ -273,9 +409,17 @@ groups:
 
   - name: queues
     rules:
+      # A series appears when a leader starts to serve the group, and its first sample may already be above zero.
       - alert: GregorDeadLettersDropped
         expr: >-
-          sum by (job, group, topic) (increase(gregor_share_dead_letters_total{job="gregor",outcome="dropped"}[15m])) > 0
+          sum by (cluster, job, namespace, group, topic) (
+            (
+              gregor_share_dead_letters_total{outcome="dropped"} > 0
+              unless gregor_share_dead_letters_total offset 15m
+              and on (cluster, job, instance) (up offset 15m == 1 or time() - process_start_time_seconds < 900)
+            )
+            or increase(gregor_share_dead_letters_total{outcome="dropped"}[15m])
+          ) > 0
         labels: { severity: warning }
         annotations:
           summary: 'Share group {{ $labels.group }} is dropping the dead letters of {{ $labels.topic }}'
@@ -283,7 +427,8 @@ groups:
           runbook_url: docs/runbooks/dead-letters-dropped.md
 
       - alert: GregorQueueStalled
-        expr: sum by (job, group, topic, reason) (gregor_share_stalled_partitions{job="gregor",reason!="locks"}) > 0
+        expr: >-
+          sum by (cluster, job, namespace, group, topic, reason) (gregor_share_stalled_partitions{reason!="locks"}) > 0
         for: 10m
         labels: { severity: warning }
         annotations:
@@ -292,7 +437,7 @@ groups:
           runbook_url: docs/runbooks/queue-stalled.md
 
       - alert: GregorQueueExpires
-        expr: max by (job, group) (gregor_share_retention_used_ratio{job="gregor"}) > 0.8
+        expr: max by (cluster, job, namespace, group) (gregor_share_retention_used_ratio) > 0.8
         for: 1m
         labels: { severity: warning }
         annotations:
@@ -300,10 +445,47 @@ groups:
           description: 'Retention also deletes records that have not been delivered yet.'
           runbook_url: docs/runbooks/queue-expires.md
 
+  - name: links
+    rules:
+      - alert: GregorLinkBehind
+        expr: max by (cluster, job, namespace, link) (gregor_link_recovery_point_seconds) > 60
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: 'A failover of link {{ $labels.link }} could lose the last {{ $value | humanizeDuration }}'
+          description: 'Run gregor link status to see the cause.'
+          runbook_url: docs/runbooks/link-behind.md
+
+      - alert: GregorLinkFails
+        expr: >-
+          sum by (cluster, job, namespace, link) (gregor_link_problems or gregor_link_partitions{state="stopped"}) > 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Link {{ $labels.link }} cannot copy everything'
+          description: 'Run gregor link status to see the problem and the next step.'
+          runbook_url: docs/runbooks/link-fails.md
+
+      - alert: GregorLinkLostRecords
+        expr: sum by (cluster, job, namespace, link, reason) (increase(gregor_link_lost_records_total[15m])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: 'Records of link {{ $labels.link }} have {{ $labels.reason }}'
+          description: 'Run gregor link status to see the partitions and offsets.'
+          runbook_url: docs/runbooks/link-lost-records.md
+
+      - alert: GregorLinkSourceWritten
+        expr: max by (cluster, job, namespace, link) (gregor_link_source_writes_after_failover) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: 'The old source of link {{ $labels.link }} has accepted writes to {{ $value }} partitions since the failover'
+          description: 'Consumers in this cluster do not see these records. Move the remaining producers.'
+          runbook_url: docs/runbooks/link-source-written.md
+
   - name: certificates
     rules:
       - alert: GregorCertificateExpires
-        expr: gregor_certificate_days_left{job="gregor"} < 14
+        expr: gregor_certificate_days_left < 14
         labels: { severity: warning }
         annotations:
           summary: 'The certificate of listener {{ $labels.listener }} on {{ $labels.instance }} expires in {{ $value }} days'

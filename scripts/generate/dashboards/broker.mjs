@@ -1,4 +1,4 @@
-import { dashboard, graph, of, rate, row, stat } from './build.mjs'
+import { brokerLabels, brokerName, dashboard, graph, of, rate, row, stat } from './build.mjs'
 
 const stages = [
   ['requestqueue', 'request queue'],
@@ -14,7 +14,8 @@ const byStage = (request) =>
     const one = `request="${request}"`
     return [`sum(${rate(`${metric}_sum`, one)}) / sum(${rate(`${metric}_count`, one)})`, legend]
   })
-const quantile = (part, metric) => `histogram_quantile(${part}, sum by (instance, le) (${rate(`${metric}_bucket`)}))`
+const quantile = (part, metric) =>
+  `histogram_quantile(${part}, sum by (${brokerLabels}, le) (${rate(`${metric}_bucket`)}))`
 
 export const broker = dashboard({
   name: 'broker',
@@ -45,55 +46,55 @@ export const broker = dashboard({
       about: 'The remote stage is the wait for new records.'
     }),
     graph('Queued requests and responses', [
-      [`sum by (instance) (${of('kafka_network_requestchannel_requestqueuesize')})`, '{{instance}} requests'],
-      [`sum by (instance) (${of('kafka_network_requestchannel_responsequeuesize')})`, '{{instance}} responses'],
+      [`sum by (${brokerLabels}) (${of('kafka_network_requestchannel_requestqueuesize')})`, `${brokerName} requests`],
+      [`sum by (${brokerLabels}) (${of('kafka_network_requestchannel_responsequeuesize')})`, `${brokerName} responses`],
       [
-        `sum by (instance, delayedOperation) (${of('kafka_server_delayedoperationpurgatory_numdelayedoperations')})`,
-        '{{instance}} {{delayedOperation}} delayed'
+        `sum by (${brokerLabels}, delayedOperation) (${of('kafka_server_delayedoperationpurgatory_numdelayedoperations')})`,
+        `${brokerName} {{delayedOperation}} delayed`
       ]
     ]),
     graph('Connections opened and closed', [
       [
-        `sum by (instance) (${rate('kafka_server_socket_server_metrics_connection_creation_total')})`,
-        '{{instance}} opened'
+        `sum by (${brokerLabels}) (${rate('kafka_server_socket_server_metrics_connection_creation_total')})`,
+        `${brokerName} opened`
       ],
       [
-        `sum by (instance) (${rate('kafka_server_socket_server_metrics_connection_close_total')})`,
-        '{{instance}} closed'
+        `sum by (${brokerLabels}) (${rate('kafka_server_socket_server_metrics_connection_close_total')})`,
+        `${brokerName} closed`
       ],
-      [`sum by (instance) (${rate('gregor_listener_connections_refused_total')})`, '{{instance}} refused'],
-      [`sum by (instance) (${rate('gregor_listener_connections_killed_total')})`, '{{instance}} killed']
+      [`sum by (${brokerLabels}) (${rate('gregor_listener_connections_refused_total')})`, `${brokerName} refused`],
+      [`sum by (${brokerLabels}) (${rate('gregor_listener_connections_killed_total')})`, `${brokerName} killed`]
     ]),
     row('CPU and memory'),
-    graph('Event loop: utilization', [[rate('gregor_event_loop_busy_seconds_total'), '{{instance}}']], {
+    graph('Event loop: utilization', [[rate('gregor_event_loop_busy_seconds_total'), brokerName]], {
       unit: 'percentunit',
       max: 1
     }),
-    graph('Event loop: delay (p99)', [[quantile(0.99, 'gregor_event_loop_delay_seconds'), '{{instance}}']], {
+    graph('Event loop: delay (p99)', [[quantile(0.99, 'gregor_event_loop_delay_seconds'), brokerName]], {
       unit: 's'
     }),
     graph(
       'Memory',
       [
-        [`sum by (instance, kind) (${of('gregor_memory_bytes')})`, '{{instance}} {{kind}}'],
-        [`sum by (instance) (${of('gregor_log_cache_bytes')})`, '{{instance}} log cache'],
-        [`sum by (instance) (${of('gregor_listener_buffered_bytes')})`, '{{instance}} requests and responses']
+        [`sum by (${brokerLabels}, kind) (${of('gregor_memory_bytes')})`, `${brokerName} {{kind}}`],
+        [`sum by (${brokerLabels}) (${of('gregor_log_cache_bytes')})`, `${brokerName} log cache`],
+        [`sum by (${brokerLabels}) (${of('gregor_listener_buffered_bytes')})`, `${brokerName} requests and responses`]
       ],
       { unit: 'bytes' }
     ),
-    graph('CPU', [[rate('process_cpu_seconds_total'), '{{instance}}']], { unit: 'percentunit' }),
+    graph('CPU', [[rate('process_cpu_seconds_total'), brokerName]], { unit: 'percentunit' }),
     row('Disks'),
     graph(
       'Flush time',
       [
-        [quantile(0.5, 'gregor_log_flush_seconds'), '{{instance}} median'],
-        [quantile(0.99, 'gregor_log_flush_seconds'), '{{instance}} p99']
+        [quantile(0.5, 'gregor_log_flush_seconds'), `${brokerName} median`],
+        [quantile(0.99, 'gregor_log_flush_seconds'), `${brokerName} p99`]
       ],
       { unit: 's' }
     ),
     graph(
       'Free disk space',
-      [[`min by (instance, dir) (${of('gregor_log_dir_free_bytes')})`, '{{instance}} {{dir}}']],
+      [[`min by (${brokerLabels}, dir) (${of('gregor_log_dir_free_bytes')})`, `${brokerName} {{dir}}`]],
       {
         unit: 'bytes'
       }
@@ -101,18 +102,18 @@ export const broker = dashboard({
     graph(
       'Disk throughput',
       [
-        [rate('kafka_server_kafkaserver_linux_disk_write_bytes'), '{{instance}} written'],
-        [rate('kafka_server_kafkaserver_linux_disk_read_bytes'), '{{instance}} read']
+        [rate('kafka_server_kafkaserver_linux_disk_write_bytes'), `${brokerName} written`],
+        [rate('kafka_server_kafkaserver_linux_disk_read_bytes'), `${brokerName} read`]
       ],
       { unit: 'Bps' }
     ),
-    graph('Appended bytes not yet written to files', [[of('gregor_log_unwritten_bytes'), '{{instance}}']], {
+    graph('Appended bytes not yet written to files', [[of('gregor_log_unwritten_bytes'), brokerName]], {
       unit: 'bytes'
     }),
     row('Security'),
     graph(
       'Days until a certificate expires',
-      [[`min by (instance, listener) (${of('gregor_certificate_days_left')})`, '{{instance}} {{listener}}']],
+      [[`min by (${brokerLabels}, listener) (${of('gregor_certificate_days_left')})`, `${brokerName} {{listener}}`]],
       { unit: 'd', about: 'Only listeners with TLS are shown.' }
     ),
     graph(

@@ -10,6 +10,13 @@ export const of = (metric, more = '') => `${metric}{job=~"$job",instance=~"$inst
 /** The rate of a counter over the interval that Grafana chooses for the time range. */
 export const rate = (metric, more) => `rate(${of(metric, more)}[$__rate_interval])`
 
+/**
+ * The labels that identify one broker. The brokers of a host share an `instance` and differ in `node`. Prometheus renames
+ * `node` to `exported_node` if the target has its own `node` label, as it often does in Kubernetes.
+ */
+export const brokerLabels = 'instance, node, exported_node'
+export const brokerName = '{{instance}} {{node}} {{exported_node}}'
+
 /** The 99th percentile of a histogram, over all selected brokers. */
 export const p99 = (metric) => `histogram_quantile(0.99, sum by (le) (${rate(`${metric}_bucket`)}))`
 
@@ -54,16 +61,23 @@ const query = (name, definition, options = {}) => ({
 })
 const several = { multi: true, includeAll: true, allValue: '.*', current: { text: ['All'], value: ['$__all'] } }
 
-/** The variables that every dashboard has. */
+/**
+ * The variables that every dashboard has. A job may also contain other clusters and other applications, so "All"
+ * instances stands for the instances of the chosen cluster, and not for a wildcard.
+ */
 const choices = [
   { name: 'datasource', label: 'datasource', type: 'datasource', query: 'prometheus', refresh: 1 },
-  query('job', 'label_values(kafka_server_replicamanager_leadercount, job)'),
-  query('instance', 'label_values(kafka_server_replicamanager_leadercount{job=~"$job"}, instance)', several)
+  query('job', 'label_values(gregor_cluster_info, job)'),
+  query('namespace', 'label_values(gregor_cluster_info{job=~"$job"}, namespace)', several),
+  query('cluster', 'label_values(gregor_cluster_info{job=~"$job",namespace=~"$namespace"}, cluster_id)'),
+  query('instance', 'label_values(gregor_cluster_info{job=~"$job",cluster_id=~"$cluster"}, instance)', {
+    ...several,
+    allValue: undefined
+  })
 ]
 
 /** An additional dashboard variable, whose options are the values of a metric's label. */
-export const choice = (name, metric) =>
-  query(name, `label_values(${metric}{job=~"$job",${name}!=""}, ${name})`, several)
+export const choice = (name, metric) => query(name, `label_values(${of(metric, `${name}!=""`)}, ${name})`, several)
 
 /** Returns a dashboard in Grafana's JSON format. */
 export function dashboard({ name, title, about, panels, more = [] }) {
@@ -115,7 +129,8 @@ function contents(panel) {
       datasource,
       expr,
       legendFormat,
-      range: true
+      // A range query would keep showing the last value of a series that has disappeared.
+      ...(panel.kind === 'stat' ? { instant: true } : { range: true })
     }))
   }
   return panel.kind === 'stat'
@@ -124,9 +139,11 @@ function contents(panel) {
 }
 
 function statLooks({ unit, steps }) {
+  // Without this mapping, a panel that has no data gets the color of its lowest step, which is usually green.
+  const mappings = [{ type: 'special', options: { match: 'null', result: { text: 'No data', color: 'gray' } } }]
   return {
-    fieldConfig: { defaults: { unit, thresholds: { mode: 'absolute', steps } }, overrides: [] },
-    options: { reduceOptions: { calcs: ['lastNotNull'] }, colorMode: 'background', graphMode: 'area' }
+    fieldConfig: { defaults: { unit, mappings, thresholds: { mode: 'absolute', steps } }, overrides: [] },
+    options: { reduceOptions: { calcs: ['lastNotNull'] }, colorMode: 'background', graphMode: 'none' }
   }
 }
 

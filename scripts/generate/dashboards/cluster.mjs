@@ -1,13 +1,17 @@
-import { dashboard, graph, of, rate, row, stat } from './build.mjs'
+import { brokerLabels, brokerName, dashboard, graph, of, rate, row, stat } from './build.mjs'
 
 const most = (metric) => `max(${of(metric)})`
+const worstGroups = (metric) => `topk(5, max by (group) (${of(metric)}))`
 
 export const cluster = dashboard({
   name: 'cluster',
   title: 'cluster',
   about: 'Health and load of the cluster.',
   panels: [
-    stat('Brokers up', `sum(${of('up')})`, { low: 1 }),
+    stat('Brokers up', `count(${of('kafka_server_kafkaserver_brokerstate')}) or vector(0)`, {
+      low: 1,
+      about: 'Brokers that responded to the last scrape. Each process on a host counts as one broker.'
+    }),
     stat('Active brokers', most('kafka_controller_kafkacontroller_activebrokercount'), { low: 1 }),
     stat('Fenced brokers', most('kafka_controller_kafkacontroller_fencedbrokercount'), { alarm: 1 }),
     stat('Active controllers', `sum(${of('kafka_controller_kafkacontroller_activecontrollercount')})`, {
@@ -33,7 +37,12 @@ export const cluster = dashboard({
     row('Traffic'),
     graph(
       'Records in',
-      [[`sum by (instance) (${rate('kafka_server_brokertopicmetrics_messagesin_total', 'topic=""')})`, '{{instance}}']],
+      [
+        [
+          `sum by (${brokerLabels}) (${rate('kafka_server_brokertopicmetrics_messagesin_total', 'topic=""')})`,
+          brokerName
+        ]
+      ],
       {
         unit: 'cps',
         stacked: true
@@ -84,15 +93,21 @@ export const cluster = dashboard({
       ],
       { unit: 'cps' }
     ),
+    row('Consumers'),
+    graph('Largest lag in records', [[worstGroups('gregor_group_lag_records'), '{{group}}']]),
+    graph('Largest lag in seconds', [[worstGroups('gregor_group_lag_seconds'), '{{group}}']], {
+      unit: 's',
+      about: 'The age of the oldest unread record. The groups dashboard also shows the partitions whose lag is unknown.'
+    }),
     row('Load'),
     graph(
       'Event-loop utilization',
-      [[`sum by (instance) (${rate('gregor_event_loop_busy_seconds_total')})`, '{{instance}}']],
+      [[`sum by (${brokerLabels}) (${rate('gregor_event_loop_busy_seconds_total')})`, brokerName]],
       {
         unit: 'percentunit',
         max: 1
       }
     ),
-    graph('Leaders', [[of('kafka_server_replicamanager_leadercount'), '{{instance}}']])
+    graph('Leaders', [[of('kafka_server_replicamanager_leadercount'), brokerName]])
   ]
 })

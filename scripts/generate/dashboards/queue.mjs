@@ -1,4 +1,4 @@
-import { choice, dashboard, graph, of, p99, rate, row, stat } from './build.mjs'
+import { brokerLabels, brokerName, choice, dashboard, graph, of, p99, rate, row, stat } from './build.mjs'
 
 const chosen = 'group=~"$group"'
 const retention = 'gregor_share_retention_used_ratio'
@@ -76,7 +76,7 @@ export const queue = dashboard({
       }
     ),
     row('Share coordinators'),
-    graph('Changes saved', [[sumBy('instance', rate('gregor_share_coordinator_records_total')), '{{instance}}']], {
+    graph('Changes saved', [[sumBy(brokerLabels, rate('gregor_share_coordinator_records_total')), brokerName]], {
       unit: 'cps'
     }),
     graph(

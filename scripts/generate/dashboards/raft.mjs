@@ -1,7 +1,7 @@
-import { dashboard, graph, of, rate, row, stat } from './build.mjs'
+import { brokerLabels, brokerName, dashboard, graph, of, rate, row, stat } from './build.mjs'
 
 const raft = 'kafka_server_raft_metrics'
-const p99 = (metric) => `histogram_quantile(0.99, sum by (instance, le) (${rate(`${metric}_bucket`)}))`
+const p99 = (metric) => `histogram_quantile(0.99, sum by (${brokerLabels}, le) (${rate(`${metric}_bucket`)}))`
 
 export const raftQuorum = dashboard({
   name: 'raft',
@@ -18,29 +18,28 @@ export const raftQuorum = dashboard({
       alarm: 2
     }),
     row('Quorum'),
-    graph('Roles', [[`max by (instance, state) (${of(`${raft}_current_state_info`)} == 1)`, '{{instance}} {{state}}']]),
+    graph('Roles', [
+      [`max by (${brokerLabels}, state) (${of(`${raft}_current_state_info`)} == 1)`, `${brokerName} {{state}}`]
+    ]),
     graph('Elections', [
-      [
-        `increase(${of('kafka_controller_kafkacontroller_newactivecontrollerscount')}[$__rate_interval])`,
-        '{{instance}}'
-      ]
+      [`increase(${of('kafka_controller_kafkacontroller_newactivecontrollerscount')}[$__rate_interval])`, brokerName]
     ]),
     graph('Member lag, in entries', [[`max by (member) (${of('gregor_raft_member_lag_entries')})`, 'node {{member}}']]),
     graph('Metadata not yet applied, in entries', [
       [
         `scalar(max(${of('kafka_controller_kafkacontroller_lastcommittedrecordoffset')})) - ${of('kafka_server_broker_metadata_metrics_last_applied_record_offset')}`,
-        '{{instance}}'
+        brokerName
       ]
     ]),
     graph(
       'Entries',
       [
-        [of(`${raft}_append_records_rate`), '{{instance}} appended'],
-        [of(`${raft}_fetch_records_rate`), '{{instance}} fetched']
+        [of(`${raft}_append_records_rate`), `${brokerName} appended`],
+        [of(`${raft}_fetch_records_rate`), `${brokerName} fetched`]
       ],
       { unit: 'cps' }
     ),
-    graph('Write time of the metadata log (p99)', [[p99('gregor_raft_write_seconds'), '{{instance}}']], {
+    graph('Write time of the metadata log (p99)', [[p99('gregor_raft_write_seconds'), brokerName]], {
       unit: 's'
     }),
     row('Controller'),
@@ -53,7 +52,7 @@ export const raftQuorum = dashboard({
       { unit: 'ms' }
     ),
     graph('Fenced brokers', [
-      [`increase(${of('gregor_controller_broker_fencings_total')}[$__rate_interval])`, '{{instance}}']
+      [`increase(${of('gregor_controller_broker_fencings_total')}[$__rate_interval])`, brokerName]
     ]),
     graph('Elections outside the ISR', [
       [

@@ -1,4 +1,4 @@
-import { dashboard, graph, of, rate, row, stat } from './build.mjs'
+import { brokerLabels, brokerName, dashboard, graph, of, rate, row, stat } from './build.mjs'
 
 export const replication = dashboard({
   name: 'replication',
@@ -23,8 +23,8 @@ export const replication = dashboard({
       'Bytes in flight to a follower',
       [
         [
-          `sum by (instance, follower) (${of('gregor_replication_stream_window_bytes')})`,
-          '{{instance}} to {{follower}}'
+          `sum by (${brokerLabels}, follower) (${of('gregor_replication_stream_window_bytes')})`,
+          `${brokerName} to {{follower}}`
         ]
       ],
       {
@@ -38,20 +38,20 @@ export const replication = dashboard({
     graph(
       'Replicated bytes',
       [
-        [rate('kafka_server_brokertopicmetrics_replicationbytesin_total'), '{{instance}} in'],
-        [rate('kafka_server_brokertopicmetrics_replicationbytesout_total'), '{{instance}} out']
+        [rate('kafka_server_brokertopicmetrics_replicationbytesin_total'), `${brokerName} in`],
+        [rate('kafka_server_brokertopicmetrics_replicationbytesout_total'), `${brokerName} out`]
       ],
       { unit: 'Bps' }
     ),
     graph(
       'Bytes that consumers read from followers',
-      [[rate('gregor_replication_follower_read_bytes_total'), '{{instance}}']],
+      [[rate('gregor_replication_follower_read_bytes_total'), brokerName]],
       { unit: 'Bps', about: 'With replica.selector.class, consumers read from the replica in their rack.' }
     ),
     row('Reassignments and catch-up'),
     graph(
       'Reassigning partitions',
-      [[of('kafka_server_replicamanager_reassigningpartitions'), 'led by {{instance}}']],
+      [[of('kafka_server_replicamanager_reassigningpartitions'), `led by ${brokerName}`]],
       {
         about: 'Partitions that are moving to other brokers.'
       }
@@ -84,15 +84,15 @@ export const replication = dashboard({
     graph(
       'ISR changes',
       [
-        [rate('kafka_server_replicamanager_isrshrinks_total'), '{{instance}} shrinks'],
-        [rate('kafka_server_replicamanager_isrexpands_total'), '{{instance}} expands'],
-        [rate('kafka_server_replicamanager_failedisrupdates_total'), '{{instance}} failed']
+        [rate('kafka_server_replicamanager_isrshrinks_total'), `${brokerName} shrinks`],
+        [rate('kafka_server_replicamanager_isrexpands_total'), `${brokerName} expands`],
+        [rate('kafka_server_replicamanager_failedisrupdates_total'), `${brokerName} failed`]
       ],
       { unit: 'cps' }
     ),
     graph(
       'Produce: time waiting for replicas (p99)',
-      [[of('kafka_network_requestmetrics_remotetimems', 'request="Produce",quantile="0.99"'), '{{instance}}']],
+      [[of('kafka_network_requestmetrics_remotetimems', 'request="Produce",quantile="0.99"'), brokerName]],
       { unit: 'ms' }
     ),
     row('Between brokers'),
@@ -103,18 +103,21 @@ export const replication = dashboard({
     ),
     graph(
       'Streams whose send window was full',
-      [[`sum by (instance, method) (${rate('gregor_rpc_window_full_total')})`, '{{instance}} {{method}}']],
+      [[`sum by (${brokerLabels}, method) (${rate('gregor_rpc_window_full_total')})`, `${brokerName} {{method}}`]],
       { unit: 'cps' }
     ),
     row('Corruption'),
     graph('Corruption found and repaired', [
       [
-        `sum by (instance) (increase(${of('gregor_log_damaged_batches_total')}[$__rate_interval]))`,
-        '{{instance}} damaged'
+        `sum by (${brokerLabels}) (increase(${of('gregor_log_damaged_batches_total')}[$__rate_interval]))`,
+        `${brokerName} damaged`
       ],
-      [`sum by (instance) (increase(${of('gregor_log_repairs_total')}[$__rate_interval]))`, '{{instance}} repairs'],
-      [`sum by (instance) (${of('gregor_log_failed')})`, '{{instance}} failed logs']
+      [
+        `sum by (${brokerLabels}) (increase(${of('gregor_log_repairs_total')}[$__rate_interval]))`,
+        `${brokerName} repairs`
+      ],
+      [`sum by (${brokerLabels}) (${of('gregor_log_failed')})`, `${brokerName} failed logs`]
     ]),
-    graph('Data scanned for corruption', [[rate('gregor_log_scrubbed_bytes_total'), '{{instance}}']], { unit: 'Bps' })
+    graph('Data scanned for corruption', [[rate('gregor_log_scrubbed_bytes_total'), brokerName]], { unit: 'Bps' })
   ]
 })
