@@ -40,6 +40,8 @@ const suites = {
   cluster: { config: { testMatch: ['<rootDir>/test/{cluster,deploy}/**/*.test.ts'] } },
   /** Randomized tests and power-cut tests, at full length. */
   search: { config: { testMatch: searches() } },
+  /** Tests links between two clusters of real processes. */
+  links: { config: { testTimeout: 120_000 } },
   /** Kills brokers under load. */
   chaos: { config: { ...oneByOne, testTimeout: 180_000 } },
   /**

@@ -1,5 +1,5 @@
-// The order system. The topic `order-events` has the full history. The compacted topic `orders` is derived from those
-// events, and holds the current state of each order.
+// The order system. The topic `order-events` has the full history. The compacted topic `order-table` is derived from
+// those events, and holds the current state of each order.
 import { readFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
 import { json } from 'node:stream/consumers'
@@ -16,27 +16,25 @@ const kafka = new Kafka({
 
 const admin = kafka.admin()
 await admin.connect()
-if (!(await admin.listTopics()).includes('orders')) {
-  await admin.createTopics({
-    topics: [
-      // The events are the source of truth, so they are kept forever.
-      { topic: 'order-events', numPartitions: 3, configEntries: [{ name: 'retention.ms', value: '-1' }] },
-      // A table needs only the last value of each key, so compaction can remove the older values.
-      { topic: 'orders', numPartitions: 3, configEntries: [{ name: 'cleanup.policy', value: 'compact' }] }
-    ]
-  })
-}
+const existing = await admin.listTopics()
+const topics = [
+  // The events are the source of truth, so they are kept forever.
+  { topic: 'order-events', numPartitions: 3, configEntries: [{ name: 'retention.ms', value: '-1' }] },
+  // A table needs only the last value of each key, so compaction can remove the older values.
+  { topic: 'order-table', numPartitions: 3, configEntries: [{ name: 'cleanup.policy', value: 'compact' }] }
+].filter(({ topic }) => !existing.includes(topic))
+if (topics.length > 0) await admin.createTopics({ topics })
 await admin.disconnect()
 
 /** The table is kept in memory. Loading it at startup takes one record per order instead of all events. */
-const orders = await readTable(kafka, 'orders')
+const orders = await readTable(kafka, 'order-table')
 const openPages = new Set()
 
 // With idempotence, a retried request cannot duplicate or reorder events.
 const producer = kafka.producer({ idempotent: true })
 await producer.connect()
 
-const consumer = kafka.consumer({ groupId: 'order-system', maxWaitTimeInMs: 500 })
+const consumer = kafka.consumer({ groupId: 'order-table', maxWaitTimeInMs: 500 })
 await consumer.connect()
 await consumer.subscribe({ topic: 'order-events', fromBeginning: true })
 // kafkajs restarts the consumer after a retriable error. After any other error the process exits, so that it never
@@ -55,7 +53,7 @@ await consumer.run({
     }
     if (changed.size === 0) return
     const messages = [...changed].map(([key, order]) => ({ key, value: JSON.stringify(order) }))
-    await producer.send({ topic: 'orders', messages })
+    await producer.send({ topic: 'order-table', messages })
     for (const [id, order] of changed) orders.set(id, order)
     for (const page of openPages) show(page, changed)
   }

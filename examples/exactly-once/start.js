@@ -25,9 +25,9 @@ const kafka = new Kafka({
 })
 const admin = kafka.admin()
 await admin.connect()
-if (!(await admin.listTopics()).includes('new-orders')) {
-  await admin.createTopics({ topics: topics.map((topic) => ({ topic, numPartitions: 3 })) })
-}
+const existing = await admin.listTopics()
+const missing = topics.filter((topic) => !existing.includes(topic))
+if (missing.length > 0) await admin.createTopics({ topics: missing.map((topic) => ({ topic, numPartitions: 3 })) })
 await admin.disconnect()
 
 /** The number of times that each order of this run appears in each topic. */

@@ -9,10 +9,10 @@ export const kafka = new Kafka({
 const week = 7 * 24 * 60 * 60_000
 const admin = kafka.admin()
 await admin.connect()
-if (!(await admin.listTopics()).includes('logs')) {
+const existing = await admin.listTopics()
+const missing = ['logs', 'alerts'].filter((topic) => !existing.includes(topic))
+if (missing.length > 0) {
   const configEntries = [{ name: 'retention.ms', value: String(week) }]
-  await admin.createTopics({
-    topics: ['logs', 'alerts'].map((topic) => ({ topic, numPartitions: 3, configEntries }))
-  })
+  await admin.createTopics({ topics: missing.map((topic) => ({ topic, numPartitions: 3, configEntries })) })
 }
 await admin.disconnect()

@@ -4,6 +4,7 @@ import { ZERO_TOPIC_ID } from '@gregor/base'
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals'
 import type { Kafka } from 'kafkajs'
 import { type TestCluster, activeController, killBroker, startTestCluster } from '../support/cluster.ts'
+import { down, HealthWatch } from '../support/health-watch.ts'
 import { checkHistory } from '../support/history.ts'
 import { inSyncReplicas, kafkaClient, withAdmin } from '../support/kafka.ts'
 import { type Load, startLoad } from '../support/load.ts'
@@ -20,9 +21,11 @@ const partitions = 6
 const clusterKills = Number(process.env['CHAOS_CLUSTER_KILLS'] ?? 1)
 let cluster: TestCluster
 let kafka: Kafka
+let health: HealthWatch
 let load: Load | undefined
 beforeEach(async () => {
   cluster = await startTestCluster({ secured: securedByRequest })
+  health = new HealthWatch(cluster, { hasConsole: !securedByRequest })
   kafka = kafkaClient(cluster.bootstrap)
   await withAdmin(kafka, (admin) =>
     admin.createTopics({
@@ -69,15 +72,19 @@ describe('with min.insync.replicas=2', () => {
     ['stopping', 'the leader of partition 0']
   ])('%s %s under load: no record is lost or duplicated, and writes and reads continue', async (how, who) => {
     load = startLoad(kafka, cluster.layout, topic)
-    await until('the load flows', () => load!.acknowledged.size > 500 && load!.consumed.size > 100)
+    await health.expectSilentDuring(() =>
+      until('the load flows', () => load!.acknowledged.size > 500 && load!.consumed.size > 100)
+    )
     const victim = who === 'the active controller' ? await activeController(cluster.layout) : await leaderOf(0)
     if (how === 'killing') await kill(victim)
     else await stop(victim)
     const atDeath = { acknowledged: load.acknowledged.size, consumed: load.consumed.size }
+    await health.expectNamed(down(victim))
     await until('writes continue', () => load!.acknowledged.size > atDeath.acknowledged + 500)
     await until('reads continue', () => load!.consumed.size > atDeath.consumed + 500)
     await cluster.start(victim)
     await until('the ISR is full again', isrIsFull, 60_000)
+    await health.untilSilent()
     await load.stop()
     expect(load.failures).toEqual([])
     await checkHistory(cluster.layout, topic, load)
@@ -110,6 +117,7 @@ describe('with min.insync.replicas=2', () => {
       )
     )
     await kill(2)
+    await health.expectNamed(down(1, 2))
     const led = await partitionLedBy(3)
     await until(
       'acks=all is rejected with NOT_ENOUGH_REPLICAS',
@@ -134,11 +142,13 @@ describe('with min.insync.replicas=2', () => {
       await until('the load flows', () => load!.acknowledged.size > 500)
       for (let round = 0; round < clusterKills; round++) {
         await Promise.all([1, 2, 3].map(kill))
+        await health.expectNamed(down(1, 2, 3))
         await Promise.all([1, 2, 3].map((id) => cluster.start(id)))
         const before = load.acknowledged.size
         await until('writes continue', () => load!.acknowledged.size > before + 300, 60_000)
       }
       await until('the ISR is full again', isrIsFull, 60_000)
+      await health.untilSilent()
       await load.stop()
       await checkHistory(cluster.layout, topic, load)
     },

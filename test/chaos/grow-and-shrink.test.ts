@@ -10,6 +10,7 @@ import { MetadataApi } from '@gregor/protocol/messages/metadata'
 import { RemoveRaftVoterApi } from '@gregor/protocol/messages/remove-raft-voter'
 import { UnregisterBrokerApi } from '@gregor/protocol/messages/unregister-broker'
 import { directoryId, killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { down, HealthWatch } from '../support/health-watch.ts'
 import { checkHistory } from '../support/history.ts'
 import { kafkaClient, withAdmin } from '../support/kafka.ts'
 import { type Load, startLoad } from '../support/load.ts'
@@ -99,17 +100,19 @@ const good = { errorCode: ErrorCode.NONE, errorMessage: null }
 
 test('replacing two of three brokers under load loses no data and never waits for a session timeout', async () => {
   await startThreeOfFive()
+  const health = new HealthWatch(cluster)
   load = startLoad(kafkaClient(cluster.bootstrap, steadyRetries), cluster.layout, topic)
   const flows = async (): Promise<void> => {
     const before = load!.acknowledged.size
     await until('the load flows', () => load!.acknowledged.size > before + 300, 60_000)
   }
-  await flows()
+  await health.expectSilentDuring(flows)
   await Promise.all([4, 5].map((id) => cluster.start(id)))
   await cluster.ready(60_000)
 
   await drain(1)
   await killBroker(cluster, 2)
+  await health.expectNamed(down(2))
   await flows()
   await restartAndAwaitSync(2)
   await until('broker 1 has no replicas', hasNone(1), 60_000)
@@ -117,6 +120,7 @@ test('replacing two of three brokers under load loses no data and never waits fo
 
   await drain(2)
   await killBroker(cluster, 4)
+  await health.expectNamed(down(4))
   await flows()
   await restartAndAwaitSync(4)
   await until('broker 2 has no replicas', hasNone(2), 60_000)
@@ -130,6 +134,7 @@ test('replacing two of three brokers under load loses no data and never waits fo
       return errorCode === ErrorCode.NONE
     })
   }
+  await health.untilSilent()
   await flows()
   await load.stop()
   expect((await replicas()).map((brokers) => brokers.toSorted((a, b) => a - b))).toEqual(

@@ -12,6 +12,7 @@ import {
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import type { Kafka } from 'kafkajs'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { down, HealthWatch } from '../support/health-watch.ts'
 import { kafkaClient, withAdmin } from '../support/kafka.ts'
 import { securedByRequest } from '../support/secured-cluster.ts'
 import { socketWorld } from '../support/socket-world.ts'
@@ -109,20 +110,29 @@ test('when jobs are ordered by key, every job is accepted or dead-lettered, even
     await eventually('jobs are accepted', () => workload.counts()['jobsAccepted']! > before + 30)
   }
 
+  // Jobs arrive faster than the failing workers finish them, so the queue really falls behind.
+  const health = new HealthWatch(cluster, { hasConsole: !securedByRequest, expected: ['group-behind'] })
   await workload.prepare()
   workload.start()
   try {
+    await workGoesOn()
+    // The workload also kills workers and rejects jobs. A queue is designed to handle both, so neither is a finding.
+    await health.expectSilentDuring(workGoesOn)
     for (const { step, leaderOf } of kills) {
       await workGoesOn()
       const leader = leaderOf === undefined ? undefined : (await partitionsOf([leaderOf]))[0]!.leader
       let killed: Promise<number> | undefined
       onStep = (taken, askedId) => {
-        const victim = leader ?? askedId
-        if (taken === step) killed ??= killBroker(cluster, victim).then(() => victim)
+        const id = leader ?? askedId
+        if (taken === step) killed ??= killBroker(cluster, id).then(() => id)
       }
-      await cluster.start(await eventually(`a worker takes the step ${step}`, () => killed))
+      const victim = await eventually(`a worker takes the step ${step}`, () => killed)
+      // All kills are the same kind of fault, and a longer outage would only increase the backlog.
+      if (step === 'delivered') await health.expectNamed(down(victim))
+      await cluster.start(victim)
       await eventually('all replicas are in sync', allInSync)
     }
+    await health.untilSilent()
     await workGoesOn()
   } finally {
     workload.stop()

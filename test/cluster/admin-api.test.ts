@@ -18,6 +18,7 @@ const mallory = 'mallory:no-permissions'
 const acl = { principal: 'alice', operation: 'Read', resource: 'topic', name: 'secret-orders' }
 const topic = 'secret-orders'
 const group = 'secret-billing'
+const link = { name: 'secret-link' }
 
 /** A valid input for every operation. The names of all resources start with "secret". */
 const inputs: Readonly<Record<string, Input>> = {
@@ -44,6 +45,7 @@ const inputs: Readonly<Record<string, Input>> = {
   'groups describe': { group },
   'groups reset-offsets': { group, target: { kind: 'earliest' }, execute: true },
   'groups describe history': { group },
+  'groups delete-offsets': { group, topics: [topic] },
   'queue enable': {},
   'queue setup': { topics: [topic], group: 'secret-jobs', replicationFactor: 2 },
   'queue dead': { group: 'secret-jobs' },
@@ -52,6 +54,7 @@ const inputs: Readonly<Record<string, Input>> = {
   'why queue': { group: 'secret-jobs' },
   'why record': { group: 'secret-jobs', topic, partition: 0, offset: 0 },
   'transactions list': {},
+  'transactions describe': { transactionalId: 'secret-shop' },
   'transactions abort': { transactionalId: 'secret-shop', startMs: 1 },
   'reassignments start': { topic, partition: 0, replicas: [2, 1] },
   'reassignments cancel': { topic, partition: 0 },
@@ -67,7 +70,16 @@ const inputs: Readonly<Record<string, Input>> = {
   quorum: {},
   'quorum remove-voter': { id: 3 },
   'quorum add-voter': { id: 3 },
-  doctor: {}
+  doctor: {},
+  'link create': { ...link, bootstrap: ['no-port'] },
+  'link status': link,
+  'link pause': link,
+  'link resume': link,
+  'link promote': link,
+  'link failover': link,
+  'link reverse': link,
+  'link acknowledge': link,
+  'link delete': link
 }
 
 let cluster: TestCluster
@@ -132,6 +144,13 @@ describe('access', () => {
       const needsBucket = ['topics deleted', 'topics undelete'].includes(name)
       expect(status).toBe(isFilteredList ? 200 : needsBucket ? 409 : 403)
       if (status !== 403) expect(text).not.toContain('secret')
+    }
+  )
+
+  test.each(operations.filter(({ permission }) => permission.cluster !== undefined).map(({ name }) => name))(
+    '%s checks the permission on the cluster before it checks the input',
+    async (name) => {
+      expect((await call(name, { ...inputs[name], unknown: 1 }, { user: mallory })).status).toBe(403)
     }
   )
 
@@ -262,6 +281,8 @@ describe('operations', () => {
       await (await producer.transaction()).send({ topic, messages: [{ value: 'order' }] })
       const { transactions } = (await run('transactions list')) as { transactions: { startMs: number }[] }
       expect((await call('transactions list', {}, { user: mallory })).text).not.toContain('secret')
+      const open = { state: 'Ongoing', startMs: transactions[0]!.startMs, partitions: [{ topic, partition: 0 }] }
+      expect(await run('transactions describe')).toMatchObject(open)
       await run('transactions abort', { startMs: transactions[0]!.startMs })
     } finally {
       await producer.disconnect()
@@ -272,6 +293,8 @@ describe('operations', () => {
     for (const name of ['groups reset-offsets', 'groups list', 'groups describe', 'why partition']) await run(name)
     for (const name of ['groups describe history', 'queue enable', 'queue setup']) await run(name)
     expect(await run('queue dead')).toMatchObject({ topic: 'dlq.secret-jobs', total: 0, letters: [] })
+    expect(await run('groups delete-offsets')).toMatchObject({ deleted: [{ topic, partition: 0 }] })
+    await run('groups reset-offsets', { topics: [topic] })
     for (const name of ['groups list', 'why queue', 'why record', 'groups delete']) await run(name)
     await run('groups describe', { group: 'secret-jobs' })
     await run('groups describe', {}, 404)
@@ -297,6 +320,28 @@ describe('operations', () => {
     expect(await run('topics describe', slow)).toMatchObject({ moves: [{ adding: [2] }] })
     await run('reassignments cancel', slow)
   })
+
+  test('a link can be created, paused, promoted and deleted', async () => {
+    const source = await startTestCluster({ brokers: 1 })
+    try {
+      const bootstrap = [source.bootstrap]
+      const copied = { topics: ['secret-copy'] }
+      await callOperation(source, 'topics create', { topic: 'secret-copy' })
+      await run('link status', {}, 404)
+      await run('link create', {}, 400)
+      expect(await run('link create', { bootstrap })).toMatchObject(copied)
+      await run('link delete', {}, 409)
+      await run('link reverse', {}, 404)
+      for (const name of ['link pause', 'link resume', 'link promote']) expect(await run(name)).toMatchObject(copied)
+      expect(await run('link status')).toMatchObject({ links: [{ state: 'ended', mirrors: [{ state: 'promoted' }] }] })
+      expect(await run('link failover')).toMatchObject({ topics: [] })
+      expect(await run('link acknowledge')).toMatchObject({ incidents: 0 })
+      expect(await run('link delete')).toMatchObject(copied)
+      await run('topics delete', { topic: 'secret-copy' })
+    } finally {
+      await source.dispose()
+    }
+  }, 120_000)
 
   test('brokers can be described, drained and removed', async () => {
     for (const name of ['brokers list', 'balance', 'quorum', 'doctor']) await run(name)

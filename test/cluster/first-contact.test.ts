@@ -67,6 +67,17 @@ async function takePort(): Promise<number> {
   return (server.address() as AddressInfo).port
 }
 
+test('commands find an admin port that the config file does not name', async () => {
+  const settings = await loneNode(directory)
+  await startNode({ ...settings, 'admin.port': '0' })
+  const bootstrap = /PLAINTEXT:\/\/([^,]*)/.exec(settings['listeners']!)![1]!
+  const status = await until('`gregor link status` succeeds', async () => {
+    const { code, stdout } = await run(bin, ['link', 'status', '--json', '--bootstrap', bootstrap])
+    return code === 0 ? stdout : undefined
+  })
+  expect(JSON.parse(status)).toEqual({ links: [] })
+})
+
 describe('a node that cannot start gives the reason in one sentence', () => {
   test('listeners: the Kafka port is in use', async () => {
     const settings = await loneNode(directory)

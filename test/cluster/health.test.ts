@@ -2,8 +2,10 @@
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import type { Check, HealthFinding } from '@gregor/admin/health'
-import type { OverviewResponse } from '@gregor/console-api/responses'
+import type { OverviewResponse, TopicList } from '@gregor/console-api/responses'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { HealthWatch } from '../support/health-watch.ts'
+import { kafkaClient, withAdmin } from '../support/kafka.ts'
 import { run, runOk } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
@@ -37,7 +39,15 @@ async function get<Body>(path: string): Promise<Body> {
 const comparable = (findings: readonly HealthFinding[]) =>
   findings
     .filter(({ condition }) => condition !== 'not-checked')
-    .map(({ id, level, severity, title, todo, runbook }) => ({ id, level, severity, title, todo, runbook }))
+    .map(({ id, level, severity, title, todo, runbook, causedBy }) => ({
+      id,
+      level,
+      severity,
+      title,
+      todo,
+      runbook,
+      causedBy
+    }))
     .sort((a, b) => a.id.localeCompare(b.id))
 
 const findingsOf = ({ checks }: { readonly checks: readonly Check[] }) => checks.flatMap(({ findings }) => findings)
@@ -99,6 +109,18 @@ test('doctor and the console report a queue whose dead-letter topic was deleted'
   await gregor('groups delete jobs')
 }, 120_000)
 
+test('doctor and the console report a committed offset beyond the end of the log', async () => {
+  const partitions = [{ partition: 0, offset: '500' }]
+  await withAdmin(kafkaClient(cluster.bootstrap), (admin) =>
+    admin.setOffsets({ groupId: 'ahead', topic: 'orders', partitions })
+  )
+  await new HealthWatch(cluster).expectNamed({
+    conditions: ['offsets-beyond-end'],
+    text: /ahead is at offset 500, but the log ends at 0/
+  })
+  await gregor('groups delete ahead')
+})
+
 test('doctor and the console hide the names of topics and queues that the user is not allowed to describe', async () => {
   await gregor('topics create secret --partitions 1 --replication-factor 1')
   await gregor('queue setup hidden')
@@ -120,7 +142,16 @@ test('doctor and the console report a dead broker and its impact until the broke
 
 test('doctor and the console report a lost quorum and treat the partition state as unreliable', async () => {
   await Promise.all([killBroker(cluster, 2), killBroker(cluster, 3)])
-  const checks = await expectAgreement(['broker-down 2', 'broker-down 3', 'no-active-controller'])
+  const checks = await expectAgreement([
+    'broker-down 2',
+    'broker-down 3',
+    'no-active-controller',
+    'offline-partitions',
+    'under-min-isr'
+  ])
+  expect(JSON.stringify(checks)).not.toContain('advertised.listeners')
+  const { topics } = await get<TopicList>('/console/api/topics')
+  expect(topics.find(({ name }) => name === 'single')).toMatchObject({ health: 'offline' })
   expect(incomplete(checks)).toContain('partitions')
   // A graceful shutdown would wait for a controller.
   await killBroker(cluster, 1)

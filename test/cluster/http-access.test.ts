@@ -95,7 +95,7 @@ test('every non-public route returns 401 without credentials', async () => {
     if ((await http(url, { method: method!, headers: { 'x-gregor-console': '1' } })).status !== 401) open.push(path!)
   }
   expect([...new Set(open)].join(' ')).toBe(
-    '/metrics /healthz /readyz /caught-up /in-sync /balance /groups/history / /console/ /console/{file} /console/api/session'
+    '/metrics /healthz /readyz /caught-up /in-sync /balance /groups/history /groups/starts / /console/ /console/{file} /console/api/session'
   )
 })
 

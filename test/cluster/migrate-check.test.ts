@@ -123,6 +123,15 @@ test(
     const lost = [...groups, ...ids].filter(isMisplaced)
     expect(lost.length).toBeGreaterThan(400)
     expect([...groups, ...ids].filter((name) => text.includes(` ${name} `))).toEqual(lost)
+
+    const [, port] = /^listeners=PLAINTEXT:\/\/[^:]*:(\d+)/m.exec(await readFile(file, 'utf8'))!
+    const doctor = await run(process.execPath, [gregor, 'doctor', '--bootstrap', `127.0.0.1:${port}`])
+    expect(doctor).toMatchObject({
+      code: 1,
+      stdout: expect.stringMatching(
+        `PROBLEM  migration: .*including ${groups.filter(isMisplaced).length} committed offsets`
+      )
+    })
   },
   timeoutMs
 )

@@ -228,6 +228,13 @@ describe('records and groups', () => {
     const copied = await json(['groups', 'reset-offsets', 'others', '--all-topics', '--from-group', 'readers'])
     expect(copied).toMatchObject({ partitions: [{ to: 7 }, { to: 7 }, { to: 7 }] })
     expect(await json(['groups', 'list'])).toMatchObject({ groups: [{ id: 'readers', state: 'Empty' }] })
+    expect(await json(['groups', 'delete-offsets', 'readers', '-t', 'orders:1'])).toEqual({
+      group: 'readers',
+      deleted: [{ topic: 'orders', partition: 1, offset: 7 }]
+    })
+    expect((await gregor(['groups', 'describe', 'readers'])).stdout).toMatch(
+      /lag up to 486\n[^]*No offset has been committed in orders-1\./
+    )
     expect(await json(['groups', 'delete', 'readers'])).toEqual({ deleted: ['readers'] })
     expect((await failure(['groups', 'describe', 'readers'])).message).toMatch(
       /^gregor: group readers does not exist; /

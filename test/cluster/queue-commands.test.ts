@@ -103,7 +103,7 @@ describe('a queue with retries and dead letters', () => {
     'read -r job; echo "$job $GREGOR_TRY"; case $job in bad) exit 65;; fails) exit 1;; flaky) [ $GREGOR_TRY = 2 ];; esac'
 
   test('a failed setup does not leave a partial queue behind', async () => {
-    expect(await attempt('queue setup jobs --tries 99')).toMatchObject({
+    expect(await attempt('queue setup jobs --tries 10001')).toMatchObject({
       code: 1,
       stderr: expect.stringContaining('group.share.max.delivery.count.limit')
     })
@@ -173,6 +173,28 @@ describe('a queue with retries and dead letters', () => {
     )
     await gregor('groups delete jobs jobs.redrive')
   })
+})
+
+test("stores a command's error in the dead letter, and redrives a chosen job exactly once", async () => {
+  await gregor('queue setup once --tries 1 --lock 12h')
+  await gregor('queue send once a b c')
+  await gregor('queue work once --until-empty', 'echo "Error: $(cat) is broken" > /dev/stderr; exit 3')
+  expect(await gregor('queue dead once')).toMatch(
+    /once-0@1 .* 1 +no tries left +- +b +exit status 3: Error: b is broken\n/
+  )
+  expect(await attempt('queue redrive once once-0@1 once-0@9 --execute')).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('once-0@9 has no dead letter')
+  })
+  expect(await json('queue redrive once once-0@1 --execute')).toMatchObject({ jobs: 1 })
+  expect((await attempt('queue redrive once once-0@1 --execute')).stderr).toContain('once-0@1 was already resent')
+  expect(await json('queue dead once')).toMatchObject({
+    letters: [{ offset: 0, error: 'exit status 3\nError: a is broken' }, { offset: 2 }]
+  })
+  expect(await json('queue redrive once --execute')).toMatchObject({ jobs: 2 })
+  expect(await gregor('queue work once --until-empty', 'cat')).toBe('bac')
+  expect(await gregor('groups list')).toMatch(/^once\.redrive .* broker \d +0$/m)
+  expect(await gregor('groups describe once.redrive')).toContain('0 members, lag 0\n')
 })
 
 test('a running job keeps its lock, `why` shows which jobs are waiting, and Ctrl-C lets the job finish', async () => {

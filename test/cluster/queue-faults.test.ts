@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals'
 import { CompressionTypes } from 'kafkajs'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { down, HealthWatch } from '../support/health-watch.ts'
 import { Queues, quickShareSettings } from '../support/queues.ts'
 import { run, runOk } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
@@ -18,9 +19,11 @@ jest.setTimeout(300_000)
 const children: ChildProcess[] = []
 let cluster: TestCluster
 let queues: Queues
+let health: HealthWatch
 
 beforeAll(async () => {
   cluster = await startTestCluster({ settings: quickShareSettings })
+  health = new HealthWatch(cluster)
   queues = new Queues(cluster.bootstrap)
   await queues.connect()
 })
@@ -74,12 +77,16 @@ describe('ordering by key', () => {
     const leader = await leaderNow()
     cluster.process(leader).signal('SIGTERM')
     await cluster.process(leader).ended
+    await health.expectNamed(down(leader))
     await cluster.start(leader)
     await cluster.ready(timeoutMs)
+    await health.untilSilent()
     const drained = await leaderNow()
     const partitionAssignment = [{ partition: 0, replicas: [1, 2, 3].filter((id) => id !== drained) }]
-    await queues.admin.alterPartitionReassignments({ topics: [{ topic: 'restarted', partitionAssignment }] })
-    await until('another broker leads', async () => (await leaderNow()) !== drained, timeoutMs)
+    await health.expectSilentDuring(async () => {
+      await queues.admin.alterPartitionReassignments({ topics: [{ topic: 'restarted', partitionAssignment }] })
+      await until('another broker leads', async () => (await leaderNow()) !== drained, timeoutMs)
+    })
     await gregor('queue send restarted --key other probe')
     await until('the new leader delivers other keys', () => ran().includes('end:probe'), timeoutMs)
     finish()
@@ -103,7 +110,8 @@ describe('ordering by key', () => {
     )
     finish()
     const second = work()
-    await until('the second job has run', () => ran().includes('end:close'), timeoutMs)
+    // A killed worker is not a finding, because the next worker receives its job.
+    await health.expectSilentDuring(() => until('the second job has run', () => ran().includes('end:close'), timeoutMs))
     expect(ran()).toEqual(['begin:open', 'begin:open', 'end:open', 'begin:close', 'end:close'])
     second.kill('SIGKILL')
   })
@@ -178,6 +186,8 @@ describe('redrive', () => {
       child.kill('SIGKILL')
       await ended
     }
+    // A killed redrive is not a finding, because the remaining dead letters simply wait for the next run.
+    await health.untilSilent()
     // Simulates a run that was killed before it acknowledged any dead letter.
     await gregor('groups reset-offsets many.redrive --share --topic many --to-earliest --execute')
     await gregor('groups reset-offsets many.redrive --share --topic dlq.many --to-earliest --execute')

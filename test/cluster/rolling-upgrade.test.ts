@@ -159,3 +159,30 @@ upgrading(
   },
   180_000
 )
+
+const downgrading = hasRelease('second') ? test : test.skip
+
+downgrading(
+  'the second release reads the metadata log after gregor.version was raised to 4 and lowered again',
+  async () => {
+    const old = await releaseCommand('second')
+    commands.set(1, old)
+    cluster = await startTestCluster({ brokers: 1, commandOf: (id) => commands.get(id) })
+    const kafka = kafkaClient(cluster.bootstrap)
+    await withAdmin(kafka, (admin) => admin.createTopics({ topics: [{ topic, numPartitions: partitions }] }))
+    const run = async (command: string | undefined): Promise<void> => {
+      await restart(1, command)
+      await cluster.ready(60_000)
+      const isrs = await withAdmin(kafka, (admin) => inSyncReplicas(admin, topic))
+      expect(isrs).toEqual(Array.from({ length: partitions }, () => [1]))
+    }
+
+    await run(undefined)
+    expect(await setLevel(1, 4)).toBeNull()
+    // A restart changes the leader of every partition, and the log stores only those changes.
+    await run(undefined)
+    expect(await setLevel(1, 1)).toBeNull()
+    await run(old)
+  },
+  180_000
+)

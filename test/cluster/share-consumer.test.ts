@@ -180,4 +180,18 @@ test('finds the new leaders and coordinator when a broker dies', async () => {
   expect(await members()).toMatchObject([{ id: consumer.memberId }])
   await consumer.close()
   expect(await members()).toEqual([])
+  await victim.restart()
+})
+
+test('takes a long lock to the new leader, which accepts the acknowledgement', async () => {
+  await (await queue('long', { lockMs: 12 * 3_600_000 })).close()
+  const options = { group: 'long', topics: ['long'], keepsEveryLock: () => true, newLeaderWaitMs: () => 30_000 }
+  const consumer = new ShareConsumer(session, options)
+  consumers.push(consumer)
+  await consumer.join()
+  const held = await take(consumer, 1)
+  await cluster.leaderOf('long').stop()
+  await consumer.maintainLocks()
+  expect(consumer.locksHeld).toBe(1)
+  expect(await accept(consumer, held)).toEqual(['done'])
 })

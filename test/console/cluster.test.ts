@@ -107,20 +107,24 @@ describe('with broker 3 down', () => {
     await killBroker(cluster, 3)
   })
 
-  test('the overview lists problems by severity and gives the cause, start time and runbook for each', async () => {
+  test('the overview shows the dead broker first, and lists its consequences with a start time and a runbook each', async () => {
     const page = await browser.open(consoleUrl(cluster))
     const titles = [
+      `Broker 3 at 127.0.0.1:${cluster.layout.brokers[2]!.kafkaPort} is down`,
       '1 partition has no leader',
       '1 partition rejects writes with acks=all',
       'One more failure will stop the quorum',
-      `Broker 3 at 127.0.0.1:${cluster.layout.brokers[2]!.kafkaPort} is down`,
       '1 partition is under-replicated'
     ]
+    const card = problems(page).first()
     await until('the problems are listed in order', async () => {
-      const shown = await problems(page).getByRole('heading').allTextContents()
+      const shown = await card.locator('h3').allTextContents()
       return shown.filter((title) => titles.includes(title)).join() === titles.join()
     })
-    const refusing = problems(page).filter({ hasText: 'rejects writes' })
+    await page.getByText('1 problem needs attention').waitFor()
+    await checkPage(page, 'overview-cause')
+    await pressOn(card.locator('summary'))
+    const refusing = card.locator('.finding').filter({ hasText: 'rejects writes' })
     expect(await refusing.innerText()).toMatch(/since [\d: -]+\n.*Broker 3 is down.*which is 2.*payments-0/s)
     await checkPage(page, 'overview-problems')
 
@@ -169,15 +173,15 @@ describe('with broker 3 down', () => {
     await page.getByText('2 of 2 brokers up').waitFor()
   })
 
-  test('without a quorum, the last running broker still serves the overview and lists the lost quorum first', async () => {
+  test('without a quorum, the last running broker still serves the overview and shows the cause of the lost quorum', async () => {
     await killBroker(cluster, 2)
     const page = await browser.open(consoleUrl(cluster))
-    await problems(page).first().getByText('The metadata quorum has no reachable leader').waitFor()
-    await problems(page)
-      .getByText(/^Broker 2 at .* does not respond$/)
-      .waitFor()
+    const card = problems(page).first()
+    await card.getByText(/^Broker 2 at .* does not respond$/).waitFor()
+    await pressOn(card.locator('summary', { hasText: 'the metadata quorum has no reachable leader' }))
     await page.getByText('Partitions: not checked').waitFor()
-    await pressOn(problems(page).first().getByRole('link', { name: 'Why' }))
+    await checkPage(page, 'overview-no-quorum')
+    await pressOn(card.locator('.finding', { hasText: 'no reachable leader' }).getByRole('link', { name: 'Why' }))
     await page.getByText('This broker cannot reach a leader of the quorum').waitFor()
     expect(await button(page, 'Remove voter 2').isDisabled()).toBe(true)
     // A graceful stop would wait for a controller.

@@ -6,6 +6,7 @@ import { http, urlOf } from '../support/http.ts'
 import { consoleUrl, goTo, logIn, useBrowser } from './support/browser.ts'
 import { checkPage } from './support/check-page.ts'
 import { pressOn, typeInto } from './support/keyboard.ts'
+import { startPrefixProxy } from './support/prefix-proxy.ts'
 
 const browser = useBrowser()
 const password = 'correct-horse'
@@ -35,6 +36,25 @@ async function openAs(user: string): Promise<Page> {
   return page
 }
 
+test.each([
+  ['no headers', {}],
+  ['the client address', { 'x-forwarded-for': '127.0.0.1' }],
+  ['its prefix', { 'x-forwarded-prefix': '/tools/kafka' }]
+])('behind a proxy that adds %s, the prefix leads to the console with or without a slash', async (_, added) => {
+  const proxy = await startPrefixProxy(urlOf(cluster), '/tools/kafka', added)
+  try {
+    const page = await browser.open(proxy.url)
+    for (const path of ['/', '/console', '']) {
+      await page.getByLabel('User').waitFor()
+      expect(page.url().split('#')[0]).toBe(`${proxy.url}/console/`)
+      if (path !== '') await page.goto(proxy.url + path)
+    }
+    await page.close()
+  } finally {
+    proxy.close()
+  }
+})
+
 test('a login redirects to the requested page, and a read-only console disables its buttons', async () => {
   const page = await browser.open(consoleUrl(cluster, '/brokers/1'))
   await typeInto(page.getByLabel('User'), 'admin')
@@ -62,6 +82,7 @@ test('a user without permissions sees which permission is missing, and does not 
     'console/api/brokers',
     'console/api/brokers/1',
     'admin/v1/brokers/1/drain',
+    'console/api/links',
     'console/api/reassignments',
     'console/api/reassignments/a/0',
     'admin/v1/balance'

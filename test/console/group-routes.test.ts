@@ -4,7 +4,8 @@ import type {
   KeptOffsetsRow,
   OffsetPreviewResponse
 } from '@gregor/console-api/responses'
-import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { Curl } from '../cluster/rest/client.ts'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { http, type HttpOptions, type HttpReply, urlOf } from '../support/http.ts'
 import { kafkaClient, withAdmin } from '../support/kafka.ts'
@@ -15,7 +16,15 @@ let cluster: TestCluster
 let orders: Orders
 
 beforeAll(async () => {
-  cluster = await startTestCluster({ settings: { 'offsets.topic.num.partitions': '3' } })
+  cluster = await startTestCluster({
+    settings: {
+      'offsets.topic.num.partitions': '3',
+      'transaction.state.log.num.partitions': '1',
+      'group.initial.rebalance.delay.ms': '0',
+      'group.consumer.session.timeout.ms': '600000',
+      'group.consumer.max.session.timeout.ms': '600000'
+    }
+  })
   orders = await Orders.create(cluster)
   await orders.commit('billing', [4, 8])
   await orders.commit('..', [2])
@@ -85,6 +94,101 @@ test('only one of three identical concurrent resets succeeds, and the audit log 
   expect(statuses.toSorted((a, b) => a - b)).toEqual([200, 409, 409])
   expect(await orders.offsets('contested')).toEqual([statuses.indexOf(200) + 1, -1])
   await until('the move is logged', () => cluster.output.some(({ line }) => line.includes('orders-0 from 7 to')))
+})
+
+describe('every view of the lag', () => {
+  const json = async (path: string) => (await new Curl(cluster).get(path)).json
+  const groupsCheck = async () =>
+    JSON.stringify((await json('/admin/v1/health')).checks.find(({ name }: { name: string }) => name === 'groups'))
+  const createTopic = (topic: string, numPartitions: number) =>
+    withAdmin(kafkaClient(cluster.bootstrap), (admin) => admin.createTopics({ topics: [{ topic, numPartitions }] }))
+
+  async function metric(series: string): Promise<number | undefined> {
+    const scrapes = await Promise.all([1, 2, 3].map((broker) => http(`${urlOf(cluster, broker)}/metrics`)))
+    const line = scrapes.flatMap(({ text }) => text.split('\n')).find((text) => text.startsWith(series))
+    return line === undefined ? undefined : Number(line.split(' ').at(-1))
+  }
+
+  /** Waits until the console, the admin API, REST v3 and the metrics all report this lag. */
+  async function expectLag(id: string, records: number, hours: number): Promise<void> {
+    const v3 = `${await new Curl(cluster).v3()}/consumer-groups/${id}/lag-summary`
+    const rowOf = ({ groups }: GroupListResponse) => groups.find((group) => group.id === id)!
+    await until(`the metrics have the lag of ${id}`, async () => {
+      const seconds = await metric(`gregor_group_lag_seconds{group="${id}"`)
+      return (
+        (await metric(`gregor_group_lag_records{group="${id}"`)) === records && Math.round(seconds! / 3600) === hours
+      )
+    })
+    for (const row of [await json(`/console/api/group?id=${id}`), rowOf(await json('/console/api/groups'))])
+      expect([row.lag, row.bound, Math.round(row.lagSeconds / 3600)]).toEqual([String(records), 'exact', hours])
+    expect(rowOf(await json('/admin/v1/groups')).lag).toBe(records)
+    expect(await json(`/admin/v1/groups/${id}`)).toMatchObject({ totalLag: records, isComplete: true })
+    expect((await json(v3)).total_lag).toBe(records)
+  }
+
+  test('distinguishes a consumer that is stuck at its first record from one that started at the latest offset', async () => {
+    await createTopic('mails', 3)
+    const producer = kafkaClient(cluster.bootstrap).producer()
+    await producer.connect()
+    const timestamp = String(Date.now() - 20 * 3_600_000)
+    await producer.send({
+      topic: 'mails',
+      messages: [0, 1, 2, 2].map((partition) => ({ partition, value: 'hi', timestamp }))
+    })
+    await producer.disconnect()
+    const consumers = ['stuck', 'latest'].map((groupId) =>
+      kafkaClient(cluster.bootstrap, undefined, groupId).consumer({ groupId, maxWaitTimeInMs: 100 })
+    )
+    try {
+      for (const [index, consumer] of consumers.entries()) {
+        await consumer.subscribe({ topic: 'mails', fromBeginning: index === 0 })
+        await consumer.run({ autoCommit: false, eachMessage: () => Promise.resolve() })
+      }
+      await expectLag('stuck', 4, 20)
+      await expectLag('latest', 0, 0)
+      expect(await metric('gregor_group_topic_lag_records{group="stuck",topic="mails"')).toBe(4)
+      await until('doctor names the group', async () => /group stuck is.*never committed/.test(await groupsCheck()))
+      expect(await groupsCheck()).not.toContain('group latest')
+    } finally {
+      await Promise.all(consumers.map((consumer) => consumer.disconnect()))
+    }
+  })
+
+  test('marks the total as an upper bound, and omits the partition in REST v3, if a position is unknown', async () => {
+    await orders.commit('unplaced', [1])
+    await orders.join('unplaced', 'orders')
+    const described = await json('/admin/v1/groups/unplaced')
+    expect(described).toMatchObject({
+      isUpperBound: true,
+      partitions: [{ committedOffset: 1 }, { isUpperBound: true }]
+    })
+    const v3 = `${await new Curl(cluster).v3()}/consumer-groups/unplaced`
+    expect((await json(`${v3}/lags`)).data).toMatchObject([{ partition_id: 0 }])
+    expect((await json(`${v3}/lag-summary`)).total_lag).toBe(described.partitions[0].lag)
+  })
+
+  test('ignores markers and aborted records in the time lag, and ignores a topic that the group has dropped', async () => {
+    await createTopic('payments', 1)
+    const producer = kafkaClient(cluster.bootstrap).producer({ transactionalId: 'payer', idempotent: true })
+    await producer.connect()
+    const messages = [{ value: 'paid', timestamp: String(Date.now() - 30 * 3_600_000) }]
+    for (const outcome of ['commit', 'abort', 'abort', 'abort', 'abort'] as const) {
+      const transaction = await producer.transaction()
+      await transaction.send({ topic: 'payments', messages })
+      await transaction[outcome]()
+    }
+    await producer.disconnect()
+    await orders.commit('ledger', [1, 1])
+    await orders.commit('ledger', [1], 'payments')
+    await orders.join('ledger', 'payments')
+    await expectLag('ledger', 9, 0)
+
+    const remove = (topic: string) =>
+      http(`${urlOf(cluster)}/admin/v1/groups/ledger/delete-offsets`, { json: { topics: ['orders', topic] } })
+    expect(await remove('payments')).toMatchObject({ status: 409, text: expect.stringContaining('still subscribes') })
+    expect((await remove('orders')).json).toMatchObject({ deleted: [{ offset: 1 }, { offset: 1 }] })
+    expect(await orders.offsets('ledger')).toEqual([-1, -1])
+  })
 })
 
 test('lists all groups with their lag in records and seconds, even if the groups do not fit in one request', async () => {

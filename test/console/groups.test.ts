@@ -155,6 +155,37 @@ test('a group with HTML markup in its name can be deleted and then restored in a
   expect(await orders.offsets(hostileName)).toEqual([10, 10])
 })
 
+test("a topic's groups are shown on its page and in its delete dialog, and offsets of a dropped topic can be deleted", async () => {
+  await new Curl(cluster).createTopic('refunds', 1)
+  await orders.commit('moved-on', [1, 1])
+  await orders.join('moved-on', 'refunds')
+  await orders.join('newcomer', 'orders')
+  const page = await browser.open(consoleUrl(cluster, '/topics/orders/groups'))
+  const dialog = page.getByRole('dialog')
+  expect((await cellsOf(page, 'newcomer')).slice(3)).toEqual(['Up to 20', expect.stringMatching(/^Up to 10 h/)])
+  expect((await cellsOf(page, 'moved-on')).at(-1)).toBe('Not subscribed')
+  await checkPage(page, 'topic-groups')
+  await press(page, 'Delete topic')
+  expect(await cellsOf(dialog, 'newcomer')).toEqual(['newcomer', 'Stable', 'Up to 20'])
+  expect(await dialog.innerText()).not.toContain('moved-on')
+  await checkPage(page, 'topic-delete-with-readers')
+  await press(dialog, 'Close')
+
+  await follow(page, 'newcomer')
+  await sees(page, 'The position of the group is unknown.')
+  await checkPage(page, 'group-uncommitted')
+
+  await goTo(page, '/groups/moved-on')
+  await sees(page, 'offsets in 1 topic that no member subscribes to')
+  await checkPage(page, 'group-unsubscribed')
+  await press(page, 'Delete offsets')
+  await sees(dialog, 'gregor groups delete-offsets --topic orders moved-on')
+  await checkPage(page, 'group-delete-offsets')
+  await press(dialog, 'Delete 2 offsets')
+  await sees(page, 'Deleted the offsets of group moved-on in orders.')
+  expect(await orders.offsets('moved-on')).toEqual([-1, -1])
+})
+
 describe('a share group', () => {
   const hourAgo = `timestamp=${Date.now() - 3_600_000}`
   let curl: Curl
@@ -259,5 +290,16 @@ describe('a share group', () => {
     await press(dialog, 'Restore offsets')
     await page.getByRole('link', { name: 'mailers' }).waitFor()
     expect([(await mailers()).type, await starts()]).toEqual(['share', ['1', '0']])
+  })
+
+  test("lists its dead letters with the worker's error", async () => {
+    const [job] = await curl.take('mailers', 'topic=mails')
+    const reason = 'SmtpError: 552 the mailbox of <ben@example.com> is full\n    at send (mail.js:17:9)'
+    await curl.post('/v1/queues/mailers/reject', { receipt: job.receipt, reason })
+    await until('the dead letter is written', async () => (await curl.records('dlq.mails')).length === 1)
+    const page = await browser.open(consoleUrl(cluster, '/groups/mailers?view=dead-letters'))
+    await sees(page, 'SmtpError: 552 the mailbox of <ben@example.com> is full')
+    await sees(page, `gregor queue redrive mailers mails-0@${job.offset} --execute`)
+    await checkPage(page, 'share-group-dead-letters')
   })
 })

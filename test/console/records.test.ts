@@ -38,9 +38,9 @@ beforeAll(async () => {
     settings: { 'message.max.bytes': '30000000', 'log.retention.ms': '-1', 'transaction.state.log.num.partitions': '1' }
   })
   const kafka = kafkaClient(cluster.bootstrap)
-  const small = ['large', 'hostile', 'typed', 'notes', 'mail', 'mail.dlq', 'clicks', 'payments']
+  const small = ['large', 'hostile', 'typed', 'notes', 'mail', 'mail.dlq', 'clicks', 'payments', 'refunds', 'mixed']
   const topics = [
-    ...['orders', 'hashed'].map((topic) => ({ topic, numPartitions: 3 })),
+    ...['orders', 'hashed', 'counts', 'copies'].map((topic) => ({ topic, numPartitions: 3 })),
     ...small.map((topic) => ({ topic, numPartitions: 1 }))
   ]
   await withAdmin(kafka, (admin) => admin.createTopics({ topics }))
@@ -131,6 +131,21 @@ describe('reading', () => {
     await seeColumn(page, 'Value', ['plain', 'aborted'])
   })
 
+  test('warns that a saved file lacks the records that an open transaction hides', async () => {
+    await send('refunds', [{ value: 'visible' }])
+    const refunding = kafkaClient(cluster.bootstrap).producer({ transactionalId: 'refund' })
+    await refunding.connect()
+    const transaction = await refunding.transaction()
+    await transaction.send({ topic: 'refunds', messages: [{ value: 'hidden' }] })
+    const page = await open('refunds')
+    await button(page, 'Save').click()
+    await field(page, 'Records to save').selectOption('all')
+    await button(page, 'Save file').click()
+    await sees(page, 'Saved 1 record. Some records of the topic are not included.')
+    await transaction.abort()
+    await refunding.disconnect()
+  })
+
   test('shows markup in records as literal text, and truncates a huge record', async () => {
     const huge = Buffer.alloc(20_000_000, 'x')
     await send('hostile', [
@@ -161,7 +176,133 @@ describe('reading', () => {
   })
 })
 
+describe('searching and saving', () => {
+  const long = (value: bigint): Buffer => Buffer.from(value.toString(16).padStart(16, '0'), 'hex')
+  const note = 'x'.repeat(300_000)
+
+  beforeAll(() =>
+    send('mixed', [
+      { key: '007', value: `{"name":"M\\u00fcller","total":150.50,"note":"${note}"}` },
+      { key: long(9007199254740993n), value: Buffer.from('81a5746f74616cccc8', 'hex') },
+      { key: '=1+1', value: 'a => b' },
+      { key: 'raw', value: Buffer.from('08ff01ff07', 'hex') }
+    ])
+  )
+
+  test('shows how a filter was read, labels guesses, and reports what it could not search', async () => {
+    const page = await open('mixed?from=oldest&search=total>100')
+    await seeColumn(page, 'Key', ['007', '9007199254740993 Long (guess)'])
+    await seeColumn(page, 'Format', ['JSON', 'MessagePack (guess)'])
+    await sees(page, 'Matches if total is greater than 100')
+    await checkPage(page, 'records-filter')
+    await submit(page, 'Filter', 'Meier')
+    await sees(page, 'Nothing found in the records that could be read')
+    await sees(page, '1 record could not be decoded (value: not UTF-8)')
+    await submit(page, 'Filter', 'a => b')
+    await seeColumn(page, 'Key', ['=1+1'])
+    await submit(page, 'Filter', 'total => 100')
+    await sees(page.getByRole('alert'), 'because => is not an operator')
+    await goTo(page, '/topics/orders?search=staus:open')
+    await sees(page, 'No record has a field staus.')
+  })
+
+  test("finds a Long key in the partition that Java's producer chooses", async () => {
+    await send(
+      'counts',
+      numbered(9).map((id) => ({ key: long(BigInt(id)), value: `count-${id}` }))
+    )
+    const page = await open('counts?from=key&at=0')
+    for (const id of numbered(4)) {
+      await submit(page, 'Exact key', String(id))
+      await seeColumn(page, 'Value', [`count-${id}`])
+    }
+    await button(page, 'Options').click()
+    await field(page, 'Read keys as').selectOption('Long')
+    await seeColumn(page, 'Key', ['3'])
+  })
+
+  test('saves the complete records of the page, or of the whole range', async () => {
+    async function save(page: Page, format: string, extent: string): Promise<string> {
+      await field(page, 'File format').selectOption(format)
+      await field(page, 'Records to save').selectOption(extent)
+      const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Save file').click()])
+      return (await buffer(await download.createReadStream())).toString()
+    }
+    const page = await open('mixed')
+    await button(page, 'Save').click()
+    await checkPage(page, 'save-records')
+    const lines = (await save(page, 'csv', 'shown')).split('\r\n')
+    expect(lines[0]).toMatch(/^\ufefftopic,partition,/)
+    expect(lines.slice(1, -1).map((line) => line.split(',')[4])).toEqual([
+      `"'007"`,
+      `"'9007199254740993"`,
+      `"'=1+1"`,
+      '"raw"'
+    ])
+    expect(lines[1]).toContain(note)
+
+    await goTo(page, '/topics/orders?show=10&search=id<12')
+    await sees(page, 'Older records')
+    for (const [extent, ids] of [
+      ['shown', numbered(12).slice(2)],
+      ['all', numbered(12)]
+    ] as const) {
+      await button(page, 'Save').click()
+      const saved = (await save(page, 'jsonl', extent)).trim().split('\n')
+      expect(saved.map((line): number => JSON.parse(line).value.id).toSorted((a, b) => a - b)).toEqual(ids)
+    }
+  })
+})
+
 describe('writing', () => {
+  test('a copy and a resent record keep the bytes and the partition of the original', async () => {
+    const schema = '{"type":"object"}'
+    const registered = await http(`${urlOf(cluster)}/subjects/copies-value/versions`, {
+      json: { schemaType: 'JSON', schema }
+    })
+    const { id } = registered.json as { id: number }
+    const tag = Buffer.from([0, 0, 0, 0, id])
+    const messages = [
+      { key: '', value: '\ufeff a\r\nb\r ', headers: { twice: ['1', ''], raw: Buffer.from([255, 0]) } },
+      { key: Buffer.from([0, 0, 0, 7]), value: null },
+      { key: null, value: Buffer.concat([tag, Buffer.from('{ "a" : 1.10 }\n')]) },
+      { key: 'k', value: '{ "a" : 1 }', headers: { __value_schema_id: tag } }
+    ]
+    await send(
+      'copies',
+      messages.map((message) => ({ ...message, partition: 2 }))
+    )
+    const page = await open('copies?from=oldest')
+    for (const offset of numbered(4)) {
+      const row = page.getByRole('button', { name: `offset ${offset} of partition 2` })
+      await row.click()
+      await button(page, 'Copy to form').click()
+      await button(page, 'Write to copies').click()
+      await sees(page, `Wrote offset ${offset + 4} of copies-2.`)
+      await row.click()
+      await field(page, `Select offset ${offset} of partition 2`).check()
+    }
+    await button(page, 'Resend').click()
+    await button(page, 'Resend 4 records').click()
+    await sees(page, 'Resent 4 records to copies.')
+    const response = await page.request.post(`${urlOf(cluster)}/console/api/topics/copies/records/save`, {
+      headers: { 'X-Gregor-Console': '1' },
+      data: { range: '2:0-12', format: 'exact' }
+    })
+    const events = [...(await response.text()).matchAll(/^data: (.*)$/gm)]
+    const contents = events
+      .map(([, data]): string => JSON.parse(data!).text)
+      .join('')
+      .match(/"key":.*/g)!
+    expect(contents).toEqual(numbered(12).map((offset) => contents[offset % 4]))
+
+    await page.getByRole('button', { name: 'offset 0 of partition 2' }).click()
+    await button(page, 'Copy to form').click()
+    await field(page, 'To topic').fill('notes')
+    await sees(page, 'Topic notes has 1 partition, and this topic has 3.')
+    await checkPage(page, 'copy-to-smaller-topic')
+  })
+
   test('writes a record, then copies it to write a tombstone, using only the keyboard', async () => {
     const page = await open('notes')
     const dialog = page.getByRole('dialog')

@@ -73,7 +73,8 @@ describe('topics', () => {
     await seeColumn(page, 'Groups', [markup, 'none', 'none', 'none'])
     await checkPage(page, 'topics')
     await page.keyboard.type('/ord')
-    await seeColumn(page, 'Worst lag', ['2'])
+    // The group has 2 unread records in partition 0, and no offset in the other partitions, which have 1 record each.
+    await seeColumn(page, 'Worst lag', ['Up to 4'])
     expect(await page.locator('[data-row]').innerText()).toMatch(/\d{3} B.*2 h.* ago/s)
     for (const key of ['ArrowDown', 'Enter']) await page.keyboard.press(key)
     await seeColumn(page, 'Partition', ['0', '0', '0', '1', '2'])

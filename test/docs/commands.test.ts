@@ -4,7 +4,9 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, describe, expect, test } from '@jest/globals'
 import { packageDirectories, repository } from '../support/sources.ts'
-import { type Block, blocksOf, outputPattern } from './blocks.ts'
+import { type Block, blocksOf } from './blocks.ts'
+import { stepsWithoutDocker } from './drill.ts'
+import { runBlock } from './run-block.ts'
 import { type Session, openSession } from './session.ts'
 
 /** Explains why this suite skips each block marked `<!-- elsewhere: … -->`, and names the test that covers it. */
@@ -13,6 +15,7 @@ const elsewhere: Readonly<Record<string, { readonly why: string; readonly by: st
   clients: { why: 'needs third-party clients', by: 'test/interop/client-examples.test.ts' },
   image: { why: 'installs from a registry, and needs Docker', by: 'test/compose/compose.test.ts' },
   docker: { why: 'needs Docker', by: 'test/compose/compose.test.ts' },
+  drill: { why: 'needs Docker, so this suite uses local processes instead', by: 'test/compose/drill.test.ts' },
   systemd: { why: 'changes a host that systemd runs', by: 'test/deploy/systemd.test.ts' },
   kubernetes: { why: 'needs a Kubernetes cluster', by: 'test/kubernetes/procedures.test.ts' },
   monitoring: { why: 'needs Docker', by: 'test/observability' },
@@ -32,13 +35,14 @@ const elsewhere: Readonly<Record<string, { readonly why: string; readonly by: st
  * Blocks in these languages are not executed. The TypeScript blocks belong to packages/shared/raft-ts, and that
  * package's tests run them.
  */
-const shown = new Set(['text', 'mermaid', 'yaml', 'ts', 'properties', 'json', 'java', 'python', 'go'])
+const shown = new Set(['text', 'mermaid', 'yaml', 'ts', 'properties', 'json', 'java', 'python', 'go', 'nginx'])
 
 /** The pages whose blocks are executed. No other page may contain an executable block. */
 const runPages = [
   'README.md',
   'docs/start/getting-started.md',
   'docs/develop/clients.md',
+  'docs/develop/command-line.md',
   'docs/develop/http.md',
   'docs/operate/admin-api.md',
   'docs/reference/admin-api.md',
@@ -46,6 +50,7 @@ const runPages = [
   'docs/develop/queues.md',
   'docs/develop/schema-registry.md',
   'docs/operate/security.md',
+  'docs/operate/failover-drill.md',
   'docs/develop/testing-your-code.md'
 ]
 
@@ -54,6 +59,7 @@ const withCluster = new Set([
   'docs/operate/admin-api.md',
   'docs/reference/admin-api.md',
   'docs/develop/clients.md',
+  'docs/develop/command-line.md',
   'docs/develop/http.md',
   'docs/operate/install.md',
   'docs/develop/queues.md',
@@ -87,18 +93,6 @@ function pagesBelow(folder: string, isPage: (path: string) => boolean): string[]
     .toSorted()
 }
 
-async function runBlock(open: Session, page: string, block: Block): Promise<void> {
-  const { text, backgroundUntil, output, exitCode, language, line } = block
-  if (backgroundUntil !== undefined) return open.start(text, backgroundUntil)
-  const { code, stdout, stderr } = await (language === 'js' ? open.runScript(text) : open.run(text))
-  expect({ place: `${page}:${line}`, code, output: code === exitCode ? '' : stdout + stderr }).toEqual({
-    place: `${page}:${line}`,
-    code: exitCode,
-    output: ''
-  })
-  if (output !== undefined) expect(stdout).toMatch(outputPattern(open.localized(output)))
-}
-
 describe('the commands in the docs', () => {
   test('are shell or JavaScript, and use only known `elsewhere` markers', async () => {
     const used = new Set<string>()
@@ -119,8 +113,10 @@ describe('the commands in the docs', () => {
       await session.start('npm start', 'Ctrl-C stops all brokers cleanly')
       await session.run('export PATH=$PWD/node_modules/.bin:$PATH')
     }
+    const drillSteps = stepsWithoutDocker(session)
     for (const block of await read(page)) {
       if (block.elsewhere === undefined) await runBlock(session, page, block)
+      if (block.elsewhere === 'drill') await drillSteps.shift()!()
     }
   })
 

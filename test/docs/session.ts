@@ -15,8 +15,8 @@ const startMs = 180_000
 const commandMs = 240_000
 
 /**
- * Simulates a user's terminals in a directory that looks like a clone of the repository. If a block exports a variable,
- * later blocks can see it.
+ * Simulates a user's terminals in a directory that looks like a clone of the repository. If a block exports a variable
+ * or defines a function, later blocks can see it.
  */
 export interface Session {
   /** Replaces the ports in a page's text with this session's ports. */
@@ -31,7 +31,8 @@ export interface Session {
   close(): Promise<void>
 }
 
-export async function openSession(): Promise<Session> {
+/** `keepsPorts` is for pages whose brokers run in containers, where the ports cannot be in use. */
+export async function openSession({ keepsPorts = false } = {}): Promise<Session> {
   const directory = await mkdtemp(join(tmpdir(), 'gregor-docs-'))
   for (const name of ['package.json', 'node_modules', 'scripts', 'packages', 'deploy', 'docker-compose.yml']) {
     await symlink(join(repository, name), join(directory, name))
@@ -39,7 +40,7 @@ export async function openSession(): Promise<Session> {
   const freeRow = () => freePortRange(portsOfAPage)
   const first = { kafka: await freeRow(), rpc: await freeRow(), admin: await freeRow() }
   const ports = new Map<string, number>()
-  for (const kind of ['kafka', 'rpc', 'admin'] as const) {
+  for (const kind of keepsPorts ? [] : (['kafka', 'rpc', 'admin'] as const)) {
     for (let index = 0; index < portsOfAPage; index++) ports.set(String(shown[kind] + index), first[kind] + index)
   }
   const environment = {
@@ -57,7 +58,7 @@ export async function openSession(): Promise<Session> {
    * variables that it exports. It stops at the first command that fails.
    */
   const script = (text: string) =>
-    `cd ${directory}\n. ${state}\ntrap 'export -p >${state}' EXIT\nset -e\n${session.localized(text)}\n`
+    `cd ${directory}\n. ${state}\ntrap '(export -p; declare -f) >${state}' EXIT\nset -e\n${session.localized(text)}\n`
 
   const session: Session = {
     localized: (text) => text.replaceAll(/\b\d{4,5}\b/g, (number) => String(ports.get(number) ?? number)),

@@ -1,9 +1,14 @@
 // Runs each example by following its README, and checks the results.
+import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { blocksOf } from '../docs/blocks.ts'
 import { type TestCluster, startTestCluster } from '../support/cluster.ts'
 import { kafkaClient } from '../support/kafka.ts'
 import { freePorts } from '../support/ports.ts'
 import { readAll } from '../support/reader.ts'
+import { runOk } from '../support/run.ts'
+import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
 import { type Example, type ExampleOptions, messageToPage, startExample } from './example.ts'
 
@@ -14,12 +19,22 @@ let exactlyOnce: Example
 
 beforeAll(async () => {
   cluster = await startTestCluster({ settings: { 'group.initial.rebalance.delay.ms': '0' } })
+  await followTutorial()
   exactlyOnce = await start('exactly-once')
 }, 60_000)
 afterAll(async () => {
   await Promise.all(started.map((example) => example.stop()))
   await cluster?.dispose()
 }, 60_000)
+
+/** New users run the examples on the cluster that they used for the tutorial. */
+async function followTutorial(): Promise<void> {
+  const page = await readFile(join(repository, 'docs/start/getting-started.md'), 'utf8')
+  const { text } = blocksOf(page.slice(page.indexOf('## Write and read records')))[0]!
+  expect(text).toContain('gregor produce')
+  const variables = `PATH='${join(repository, 'node_modules/.bin')}':$PATH GREGOR_BOOTSTRAP=${cluster.bootstrap}`
+  await runOk('bash', ['-ec', `export ${variables}\n${text}`])
+}
 
 async function start(name: string, command?: ExampleOptions['command']): Promise<Example> {
   const [port] = await freePorts(1)

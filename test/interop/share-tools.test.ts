@@ -130,7 +130,9 @@ describe('a share group with a member', () => {
     )
     await until('the limit is shown', shows('share.delivery.count.limit=3 '))
     await until('the priority is shown', shows('share.topic.priority=a,b '))
-    expect(await configs('--alter --add-config share.delivery.count.limit=11')).toMatch(/InvalidConfiguration.*\b10\b/)
+    expect(await configs('--alter --add-config share.delivery.count.limit=10001')).toMatch(
+      /InvalidConfiguration.*\b10000\b/
+    )
     await configs('--alter --delete-config share.delivery.count.limit,share.topic.priority')
     await until('the default is shown', shows('share.delivery.count.limit=5 '))
   })

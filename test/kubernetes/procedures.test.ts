@@ -1,5 +1,5 @@
 // Runs the Kubernetes steps from the operations guides on a real cluster. The tests share the cluster and run in order.
-import { appendFile, cp, mkdir, readdir, rm } from 'node:fs/promises'
+import { appendFile, cp, mkdir, readdir, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
@@ -75,6 +75,26 @@ beforeAll(async () => {
   await node.kubectl('run client --image=gregor:local --command -- sleep infinity')
 }, TIMEOUT_MS)
 afterAll(() => node?.dispose())
+
+test('the API server accepts every manifest with strict validation and the restricted Pod Security Standard', async () => {
+  const directory = join(repository, 'deploy/kubernetes')
+  await node.kubectl('create namespace strict')
+  await node.kubectl('label namespace strict pod-security.kubernetes.io/warn=restricted')
+  const apply = 'apply --namespace=strict --dry-run=server --validate=strict --warnings-as-errors -o name'
+  const names = (await readdir(directory)).filter((name) => name !== 'kustomization.yaml')
+  const ofFiles = await node.kubectl(`${apply} ${names.map((name) => `-f ${join(directory, name)}`).join(' ')}`)
+  const ofKustomization = await node.kubectl(`${apply} -k ${directory}`)
+  expect(ofKustomization.split('\n').sort()).toEqual(ofFiles.split('\n').sort())
+
+  const statefulSet = await readFile(join(directory, 'statefulset.yaml'), 'utf8')
+  for (const [right, wrong, message] of [
+    ['minReadySeconds', 'minReadySecond', 'unknown field'],
+    ['runAsNonRoot: true', 'runAsNonRoot: false', 'PodSecurity']
+  ] as const) {
+    const { code, stderr } = await node.tryKubectl(`${apply} -f -`, statefulSet.replace(right, wrong))
+    expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringContaining(message) })
+  }
+})
 
 test('the manifests install a healthy cluster that clients can reach through its Service', async () => {
   const manifests = join(node.directory, 'manifests')

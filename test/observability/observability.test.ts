@@ -4,6 +4,7 @@ import { ShareFetchApi } from '@gregor/protocol/messages/share-fetch'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { join } from 'node:path'
 import type { Kafka } from 'kafkajs'
+import { callOperation } from '../support/admin-api.ts'
 import { activeController, killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { type ForbiddenBucket, startForbiddenBucket } from '../support/forbidden-bucket.ts'
 import { kafkaClient, withAdmin } from '../support/kafka.ts'
@@ -11,15 +12,18 @@ import { startLoad, type Load } from '../support/load.ts'
 import { type RawClient, rawClient } from '../support/raw-client.ts'
 import { runOk } from '../support/run.ts'
 import { until } from '../support/until.ts'
-import { queriesOf, readDashboards } from './dashboards.ts'
+import { panelQueries } from './dashboards.ts'
 import { type ActiveAlert, deployed, program, startPrometheus, type TestPrometheus } from './prometheus.ts'
 
 const topic = 'watched'
 /** These series exist only in clusters with quotas or authentication (see test/cluster/tls.test.ts). */
 const onlySecured = /gregor_certificate_days_left|failed_authentication|quota_throttle_time/
+/** See shared-job.test.ts. */
+const onlyOnSharedHosts = /^gregor_host_broker_up$/
 
 let bucket: ForbiddenBucket
 let cluster: TestCluster
+let source: TestCluster
 let prometheus: TestPrometheus
 let load: Load
 let clients: readonly RawClient[] = []
@@ -44,18 +48,23 @@ beforeAll(async () => {
     const configEntries = [{ name: 'remote.storage.enable', value: 'true' }]
     await admin.createTopics({ topics: [{ topic: 'tiered', numPartitions: 1, configEntries }] })
   })
-  prometheus = await startPrometheus(cluster.layout)
+  prometheus = await startPrometheus([
+    { targets: cluster.layout.brokers.map(({ adminPort }) => `127.0.0.1:${adminPort}`) }
+  ])
   load = startLoad(kafka, cluster.layout, topic)
   await oneTransaction(kafka)
+  await hangingTransaction(kafka)
   await oneGroup(kafka)
   clients = await Promise.all(cluster.layout.brokers.map(({ kafkaPort }) => rawClient(kafkaPort)))
   await oneQueue()
+  await oneLink()
 }, 120_000)
 afterAll(async () => {
   for (const client of clients) client.close()
   await load?.stop()
   await prometheus?.dispose()
   await cluster?.dispose()
+  await source?.dispose()
   bucket?.close()
 }, 60_000)
 
@@ -65,6 +74,17 @@ async function oneTransaction(kafka: Kafka): Promise<void> {
   const transaction = await producer.transaction()
   await transaction.send({ topic, messages: [{ value: 'all or nothing', partition: 0 }] })
   await transaction.commit()
+  await producer.disconnect()
+}
+
+/** Leaves a transaction open in the topic `ledger`. */
+async function hangingTransaction(kafka: Kafka): Promise<void> {
+  await withAdmin(kafka, (admin) => admin.createTopics({ topics: [{ topic: 'ledger', numPartitions: 1 }] }))
+  const options = { transactionalId: 'hanging', transactionTimeout: 900_000, maxInFlightRequests: 1 }
+  const producer = kafka.producer({ ...options, idempotent: true })
+  await producer.connect()
+  const transaction = await producer.transaction()
+  await transaction.send({ topic: 'ledger', messages: [{ value: 'never committed' }] })
   await producer.disconnect()
 }
 
@@ -116,6 +136,13 @@ async function oneQueue(): Promise<void> {
   })
 }
 
+/** Mirrors a topic of a second cluster. */
+async function oneLink(): Promise<void> {
+  source = await startTestCluster({ brokers: 1 })
+  await withAdmin(kafkaClient(source.bootstrap), (admin) => admin.createTopics({ topics: [{ topic: 'mirrored' }] }))
+  expect((await callOperation(cluster, 'link create', { name: 'dr', bootstrap: [source.bootstrap] })).status).toBe(200)
+}
+
 describe('promtool', () => {
   const promtool = (...args: readonly string[]) => runOk(program('promtool'), args)
 
@@ -132,7 +159,7 @@ describe('promtool', () => {
 
 describe('a healthy cluster', () => {
   test('every query in every dashboard returns data', async () => {
-    const all = (await readDashboards()).flatMap(queriesOf)
+    const all = await panelQueries(prometheus)
     const queries = all.filter(({ expression }) => !onlySecured.test(expression))
     expect(queries.length).toBeGreaterThan(100)
     const empty: string[] = []
@@ -149,8 +176,16 @@ describe('a healthy cluster', () => {
     expect(rules.length).toBeGreaterThan(20)
     const empty: string[] = []
     for (const { name, query } of rules.filter((rule) => !onlySecured.test(rule.query))) {
-      const compared = /^([\s\S]*) (?:==|>|<) [\d.]+$/.exec(query)?.[1]
-      if (compared === undefined || (await prometheus.query(compared)).length === 0) empty.push(`${name}: ${query}`)
+      // The rule for ISR flapping ignores a cluster that has just started, so only its inputs can be checked.
+      const whole = name === 'GregorIsrFlapping' ? [] : [/^([\s\S]*) (?:==|>|<) [\d.]+$/.exec(query)![1]!]
+      for (const expression of [...whole, ...(query.match(/\b(?:kafka|gregor|process)_\w+/g) ?? [])]) {
+        if (onlyOnSharedHosts.test(expression)) continue
+        await until(
+          `${name}: ${expression}`,
+          async () => (await prometheus.query(expression)).length > 0,
+          15_000
+        ).catch((error: unknown) => empty.push((error as Error).message))
+      }
     }
     expect(empty).toEqual([])
   })
@@ -197,6 +232,13 @@ test('a queue without workers triggers an alert as its records age, even after t
     (await prometheus.alerts()).flatMap(({ name, labels }) => (name === 'GregorQueueExpires' ? labels['group'] : []))
   await until('the alert is raised', async () => (await raised()).length > 0)
   expect(await raised()).toEqual(['idle'])
+})
+
+test('a hanging transaction raises an alert that names the partition', async () => {
+  const raised = async () =>
+    (await prometheus.alerts()).filter(({ name, state }) => name === 'GregorTransactionHangs' && state === 'firing')
+  await until('the alert fires', async () => (await raised()).length > 0)
+  expect(await raised()).toMatchObject([{ labels: { topic: 'ledger', partition: '0' } }])
 })
 
 test('a failing bucket raises an alert that names the cause', async () => {

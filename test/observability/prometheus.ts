@@ -1,9 +1,8 @@
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { LocalClusterLayout } from '@gregor/server'
 import { freePorts } from '../support/ports.ts'
 import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
@@ -23,6 +22,12 @@ interface AlertRule {
   readonly annotations: Readonly<Record<string, string>>
 }
 
+/** Addresses with the labels that service discovery gives them. */
+export interface TargetGroup {
+  readonly targets: readonly string[]
+  readonly labels?: Readonly<Record<string, string>>
+}
+
 export interface ActiveAlert {
   readonly name: string
   readonly state: string
@@ -39,6 +44,8 @@ export interface TestPrometheus {
   rules(): Promise<readonly AlertRule[]>
   /** Alerts that are pending or firing now. */
   alerts(): Promise<readonly ActiveAlert[]>
+  /** Replaces all targets. */
+  discover(groups: readonly TargetGroup[]): Promise<void>
   dispose(): Promise<void>
 }
 
@@ -51,10 +58,15 @@ export function program(name: 'prometheus' | 'promtool'): string {
   return existsSync(own) ? own : name
 }
 
-/** Starts Prometheus and waits until it has scraped every broker. */
-export async function startPrometheus(layout: LocalClusterLayout): Promise<TestPrometheus> {
+/** Starts Prometheus and waits until it has scraped every target. */
+export async function startPrometheus(groups: readonly TargetGroup[]): Promise<TestPrometheus> {
   const directory = await mkdtemp(join(tmpdir(), 'gregor-prometheus-'))
-  await writeTestConfig(directory, layout)
+  const discover = async (next: readonly TargetGroup[]): Promise<void> => {
+    await writeFile(join(directory, 'next'), JSON.stringify(next))
+    await rename(join(directory, 'next'), join(directory, 'targets.json'))
+  }
+  await discover(groups)
+  await writeTestConfig(directory)
   const [port] = await freePorts(1)
   const child = spawn(
     program('prometheus'),
@@ -94,7 +106,7 @@ export async function startPrometheus(layout: LocalClusterLayout): Promise<TestP
     await until('Prometheus has seen all brokers', async () => {
       if (over) throw new Error(`Prometheus ended: ${said}`)
       const up = await query('up == 1').catch(() => [])
-      return up.length === layout.brokers.length
+      return up.length === groups.flatMap(({ targets }) => targets).length
     })
   } catch (error) {
     await dispose()
@@ -102,10 +114,11 @@ export async function startPrometheus(layout: LocalClusterLayout): Promise<TestP
   }
   return {
     query,
+    discover,
     dispose,
     async rules() {
-      const { groups } = await ask<{ groups: readonly { readonly rules: readonly AlertRule[] }[] }>('rules')
-      return groups.flatMap(({ rules }) => rules)
+      const all = await ask<{ groups: readonly { readonly rules: readonly AlertRule[] }[] }>('rules?type=alert')
+      return all.groups.flatMap(({ rules }) => rules)
     },
     async alerts() {
       type Alert = { readonly labels: Readonly<Record<string, string>>; readonly state: string }
@@ -116,16 +129,15 @@ export async function startPrometheus(layout: LocalClusterLayout): Promise<TestP
 }
 
 /**
- * Copies the config files in deploy/ and adapts them to these brokers. The scrape interval is two seconds, and alerts
+ * Copies the config files in deploy/ and reads the targets from a file. The scrape interval is two seconds, and alerts
  * fire after four seconds.
  */
-async function writeTestConfig(directory: string, layout: LocalClusterLayout): Promise<void> {
-  const targets = layout.brokers.map(({ adminPort }) => `'${layout.host}:${adminPort}'`)
+async function writeTestConfig(directory: string): Promise<void> {
   const config = await readFile(join(deployed, 'prometheus.yml'), 'utf8')
   const alerts = await readFile(join(deployed, 'alerts.yml'), 'utf8')
   const hastyConfig = config
     .replaceAll(/_interval: .*$/gm, '_interval: 2s')
-    .replace(/targets: .*$/m, `targets: [${targets.join(', ')}]`)
+    .replace(/static_configs:\s+- targets: .*$/m, 'file_sd_configs: [{ files: [targets.json], refresh_interval: 1s }]')
   await writeFile(join(directory, 'prometheus.yml'), hastyConfig)
   await writeFile(join(directory, 'alerts.yml'), alerts.replaceAll(/^( +for: ).*$/gm, '$14s'))
 }

@@ -1,8 +1,5 @@
 // Feeds the same values to Prometheus, `gregor doctor` and the console. Each alert is tested with one value on each
 // side of its threshold.
-import { mkdtemp, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { describe, expect, test } from '@jest/globals'
 import { checksText } from '../../packages/apps/cli/src/commands/doctor.ts'
 import { tierFacts } from '../../packages/clients/admin/src/health/collect.ts'
@@ -32,21 +29,16 @@ import {
   withQuorum,
   withVitals
 } from '../../packages/clients/admin/test/health/support.ts'
+import { linkIncident, withLink, withLinkProblem } from '../../packages/clients/admin/test/health/link-facts.ts'
 import { healthView } from '../../packages/services/console-api/src/overview/overview.ts'
-import { run } from '../support/run.ts'
-import { repository } from '../support/sources.ts'
-import { program } from './prometheus.ts'
+import { type Series, testRules } from './promtool.ts'
 
 const MINUTES = 70
-
-interface Series {
-  readonly series: string
-  readonly values: string
-}
+const target = 'job="gregor",instance="a"'
 
 /** A series with one sample per minute. */
 const line = (name: string, start: number, step: number, labels = ''): Series => ({
-  series: `${name}{job="gregor",instance="a"${labels && `,${labels}`}}`,
+  series: `${name}{${target}${labels && `,${labels}`}}`,
   values: `${start}${step < 0 ? '' : '+'}${step}x${MINUTES}`
 })
 const gauge = (name: string, value: number, labels = ''): Series[] => [line(name, value, 0, labels)]
@@ -57,11 +49,19 @@ const histogram = (name: string, value: number): Series[] => [
   ...[value, '+Inf'].flatMap((le) => counter(`${name}_bucket`, 100, `le="${le}"`))
 ]
 
+const clusterInfo = (id: string): Series => line('gregor_cluster_info', 1, 0, `cluster_id="${id}"`)
+
 const controller = 'kafka_controller_kafkacontroller'
 const topics = 'kafka_server_brokertopicmetrics'
 
 const withQueue = (change: object): Partial<Facts> => {
-  const idle = { state: { id: 'g', members: [] }, partitions: [], reports: { partitions: [], missing: [] }, ...change }
+  const idle = {
+    state: { id: 'g', members: [] },
+    partitions: [],
+    stateFaults: [],
+    reports: { partitions: [], missing: [] },
+    ...change
+  }
   return { queues: { value: { items: [idle as unknown as QueueFacts], missing: [] } } }
 }
 const withTier = (change: object): Partial<Facts> => {
@@ -131,7 +131,7 @@ const cases: Readonly<Partial<Record<ConditionId, Case>>> = {
   },
   'transaction-hangs': {
     at: (n) => [
-      gauge('kafka_cluster_partition_laststableoffsetlag', n),
+      [clusterInfo('one'), line('gregor_replication_blocked_offset', 5, 1 - n)],
       {
         transactions: {
           value: { items: [{ startMs: 0, hanging: n > 0, holds: [{ topic: 't', partition: 0 }] }], missing: [] }
@@ -253,6 +253,20 @@ const cases: Readonly<Partial<Record<ConditionId, Case>>> = {
       })
     ]
   },
+  'link-behind': {
+    values: [60, 61],
+    at: (seconds) => [gauge('gregor_link_recovery_point_seconds', seconds), withLink({ recoveryPointSeconds: seconds })]
+  },
+  'link-fails': { at: (n) => [gauge('gregor_link_problems', n), withLinkProblem(n > 0 && 'source-unreachable')] },
+  'link-lost-records': {
+    at: (n) => [counter('gregor_link_lost_records_total', n), withLink({ incidents: n ? [linkIncident] : [] })]
+  },
+  'link-source-written': {
+    at: (n) => [
+      gauge('gregor_link_source_writes_after_failover', n),
+      withLinkProblem(n > 0 && 'source-writes-after-failover')
+    ]
+  },
   'certificate-expires': {
     values: [14, 13],
     at: (days) => [
@@ -284,18 +298,46 @@ test('Prometheus fires each alert only when its threshold is crossed', async () 
       }
     ]
   }))
-  const directory = await mkdtemp(join(tmpdir(), 'gregor-thresholds-'))
-  try {
-    const file = join(directory, 'thresholds.yml')
-    const rules = join(repository, 'deploy/prometheus/alerts.yml')
-    // JSON is valid YAML.
-    await writeFile(file, JSON.stringify({ rule_files: [rules], evaluation_interval: '1m', tests }))
-    const { stdout, stderr } = await run(program('promtool'), ['test', 'rules', file], { timeoutMs: 120_000 })
-    expect(stdout + stderr).toContain('SUCCESS')
-  } finally {
-    await rm(directory, { recursive: true })
+  expect(await testRules(tests)).toContain('SUCCESS')
+}, 310_000)
+
+test('in a shared Kubernetes job, each alert fires for its own cluster, and not for Apache Kafka', async () => {
+  const pod = (namespace: string, instance = namespace): string =>
+    `job="kubernetes-pods",namespace="${namespace}",instance="${instance}",pod="kafka-0"`
+  const inPod = (labels: string, all: readonly Series[]): Series[] =>
+    all.map(({ series, values }) => ({ series: series.replace(target, labels), values }))
+  // These series tell Prometheus that the pod is a Gregor node. A pod that goes down stops reporting them.
+  const asGregor = (namespace: string, own: readonly Series[]): Series[] => {
+    const isDown = own.some(({ series, values }) => series.startsWith('up{') && values.startsWith('0'))
+    const common = [...gauge('up', 1), { ...clusterInfo(namespace), ...(isDown && { values: '1 stale' }) }]
+    const missing = common.filter(({ series }) => !own.some((other) => nameOf(other.series) === nameOf(series)))
+    const renamed = own.map(({ series, values }) => ({ series: series.replace('"one"', `"${namespace}"`), values }))
+    return inPod(pod(namespace), [...missing, ...renamed])
   }
-}, 130_000)
+  const nameOf = (series: string): string => series.split('{')[0]!
+  const tests = samples.flatMap(({ id, isRaised, state: [raised] }, index) => {
+    if (!isRaised) return []
+    const kafka = raised.filter(({ series }) => !series.startsWith('gregor_'))
+    const kafkaUp = id === 'broker-down' ? [] : gauge('up', 1)
+    return {
+      name: id,
+      interval: '1m',
+      input_series: [
+        ...asGregor('broken', raised),
+        ...asGregor('healthy', samples[index - 1]!.state[0]),
+        ...inPod(pod('apache'), [...kafkaUp, ...kafka])
+      ],
+      promql_expr_test: [
+        {
+          expr: `count by (alertname, namespace) (ALERTS{alertstate="firing"})`,
+          eval_time: `${MINUTES}m`,
+          exp_samples: [{ labels: `{alertname="${alertOf(id)}",namespace="broken"}`, value: 1 }]
+        }
+      ]
+    }
+  })
+  expect(await testRules(tests)).toContain('SUCCESS')
+}, 310_000)
 
 describe.each(samples)('$id at $value', ({ id, isRaised, state: [, change] }) => {
   test(`is reported by ${isRaised ? 'both doctor and' : 'neither doctor nor'} the console`, () => {

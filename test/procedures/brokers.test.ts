@@ -2,7 +2,7 @@
 // previous test.
 import { expect } from '@jest/globals'
 import { directoryId } from '../support/cluster.ts'
-import { retry } from './support/client.ts'
+import { retry, retryChange } from './support/client.ts'
 import { messages } from './support/ledger.ts'
 import { proceduresOn } from './support/procedure.ts'
 import type { Site } from './support/site.ts'
@@ -18,7 +18,8 @@ procedure(
   async ({ site, createTopic }) => {
     await site.start(4)
     const moved = await createTopic('moved', [1, 2, 3])
-    await moved.underLoad(() => site.move(['moved'], [4, 1, 2]))
+    await site.health.untilSilent()
+    await site.health.expectSilentDuring(() => moved.underLoad(() => site.move(['moved'], [4, 1, 2])))
     expect(await replicasOf(site, 'moved')).toEqual([4, 1, 2])
   }
 )
@@ -62,9 +63,9 @@ procedure(
   async ({ site, orders, createTopic }) => {
     await createTopic('replaced', [4, 1, 2])
     await orders.underLoad(async () => {
-      await site.kill(4)
+      await site.killAndDiagnose(4)
       await site.gregor('configs set broker default gregor.balance.replace.after.ms=1000')
-      await retry('removing broker 4', () => site.gregor('brokers remove 4'), 500)
+      await retryChange('removing broker 4', () => site.gregor('brokers remove 4'), /there is no broker 4/)
       await site.gregor('configs unset broker default gregor.balance.replace.after.ms')
     })
     expect(new Set(await replicasOf(site, 'replaced'))).toEqual(new Set([1, 2, 3]))
@@ -75,11 +76,12 @@ procedure(['remove-a-broker'], 'a broker is drained, stopped and removed', async
   await site.wipe(4)
   await site.start(4)
   await createTopic('drained', [4, 1, 2])
+  await site.health.untilSilent()
   await orders.underLoad(async () => {
     await site.gregor('brokers drain 4 --dry-run')
     await site.gregor('brokers drain 4 --no-wait')
     await site.gregor('brokers undrain 4')
-    await site.gregor('brokers drain 4')
+    await site.health.expectSilentDuring(() => site.gregor('brokers drain 4'))
     await site.stop(4)
     await site.gregor('brokers remove 4')
   })
@@ -92,7 +94,7 @@ procedure(['remove-a-broker'], 'a broker that has the only replica of a partitio
   await site.start(4)
   const single = await createTopic('single', [4], { 'min.insync.replicas': 1 })
   await createTopic('triple', [4, 1, 2])
-  await site.kill(4)
+  await site.killAndDiagnose(4)
   await site.untilReported('brokers remove 4 --dry-run', /single-0: all records/)
   await site.gregor('brokers remove 4 --accept-loss')
   single.entries = []
@@ -111,8 +113,9 @@ procedure(
     // The tool does not retry requests during a controller change, so wait for a controller first.
     await retry('electing a controller', () => site.gregor('configs set topic orders segment.ms=604800001'))
     await site.kafka('kafka-metadata-quorum', `remove-controller ${voter}`)
+    await site.untilReported('doctor', /PROBLEM.*the quorum has only 2 voters instead of 3/)
     const addition = `--command-config ${site.broker(4).propertiesFile} add-controller`
-    await retry('adding the voter', () => site.kafka('kafka-metadata-quorum', addition), 500)
+    await retryChange('adding the voter', () => site.kafka('kafka-metadata-quorum', addition), /already a voter/)
     await site.gregor('brokers drain 3')
     await site.gregor('brokers remove 3')
   }

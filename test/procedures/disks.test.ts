@@ -79,7 +79,7 @@ describe('two log dirs', () => {
     'a voter starts with empty disks under load',
     async ({ site, orders, killAfterwards }) => {
       await orders.underLoad(async () => {
-        await site.kill(3)
+        await site.killAndDiagnose(3)
         await site.wipe(3)
         await site.start(3)
       })
@@ -109,6 +109,7 @@ describe('two log dirs', () => {
     await rm(secondDisk(site, 1), { recursive: true })
     await mkdir(secondDisk(site, 1))
     await site.start(1)
+    await site.health.expectNamed({ conditions: ['log-dir-offline', 'log-failed', 'leader-log-failed'] })
     await site.untilReported('doctor', topic)
     await site.stop(1)
   }
@@ -190,6 +191,7 @@ describe('two log dirs', () => {
       const log = logOf(site, 3, 'salvaged')
       await damage(log)
       await site.start(3)
+      await site.health.expectNamed({ conditions: ['log-damaged', 'log-failed', 'leader-log-failed'] })
       await site.untilReported('doctor', /offline.*salvaged-0/)
       await site.stop(3)
       await rm(join(log, 'damaged.txt'))
@@ -282,6 +284,8 @@ const mayMount = spawnSync('unshare', ['-m', 'mount', '-t', 'tmpfs', 'gregor-tes
 ;(mayMount ? describe : describe.skip)('a small disk', () => {
   let disk: string
   const resize = (megabytes: number) => runOk('mount', ['-o', `remount,size=${megabytes}m`, disk])
+  const expectLowDisk = ({ health }: Site) =>
+    health.expectNamed({ conditions: ['disk-short', 'disk-low'], brokers: [1], text: new RegExp(disk) })
   const procedure = proceduresOn(() => ({
     async prepare({ brokers }) {
       disk = brokers[0]!.dataFolder
@@ -296,7 +300,7 @@ const mayMount = spawnSync('unshare', ['-m', 'mount', '-t', 'tmpfs', 'gregor-tes
     const { site, orders, killAfterwards } = stage
     // The default reserve is 256 MiB.
     await resize(200)
-    await site.untilReported('doctor', disk)
+    await expectLowDisk(site)
     await orders.write(messages('short', 10))
     await resize(4096)
     killAfterwards(2)
@@ -307,7 +311,7 @@ const mayMount = spawnSync('unshare', ['-m', 'mount', '-t', 'tmpfs', 'gregor-tes
     const large = await createTopic('large', [1, 2, 3], { 'segment.bytes': 1 << 20 })
     for (let batch = 0; batch < 8; batch++) await large.write(messages(`large-${batch}`, 10, 90_000))
     await resize(200)
-    await site.untilReported('doctor', disk)
+    await expectLowDisk(site)
     await site.gregor('configs set topic large retention.bytes=2000000')
     await retry('retention', async () =>
       expect(await readdir(join(disk, 'large-0'))).not.toContain('00000000000000000000.log')

@@ -11,6 +11,7 @@ import {
   type TestCluster,
   type TestClusterOptions
 } from '../support/cluster.ts'
+import { down, HealthWatch } from '../support/health-watch.ts'
 import { kafkaClient, withAdmin } from '../support/kafka.ts'
 import { run, type RunResult } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
@@ -21,6 +22,7 @@ const testMs = 400_000
 const command = join(repository, 'node_modules/.bin/gregor')
 
 let cluster: TestCluster
+let health: HealthWatch
 /** The values that were acknowledged in the topic `orders`. */
 let written: string[]
 afterEach(() => cluster?.dispose(), 60_000)
@@ -42,6 +44,7 @@ async function succeed(args: readonly string[], input = ''): Promise<string> {
 
 async function begin(options: TestClusterOptions = {}): Promise<void> {
   cluster = await startTestCluster(options)
+  health = new HealthWatch(cluster)
   written = []
   await succeed(['topics', 'create', 'orders', '--partitions', '6', '--replication-factor', '3'])
   await write()
@@ -109,6 +112,7 @@ async function untilCaughtUp(ids: readonly number[]): Promise<void> {
 async function expectWhole(voters: readonly number[], brokers = voters): Promise<void> {
   await untilVoters(voters)
   await untilCaughtUp([...new Set([...voters, ...brokers])])
+  await health.untilSilent()
   const { leader } = await untilVoters(voters)
   await killBroker(cluster, leader)
   await succeed(['topics', 'create', 'after-the-kill', '--replication-factor', '2', '--timeout', '60'])
@@ -121,6 +125,7 @@ test(
   async () => {
     await begin()
     await killBroker(cluster, 3)
+    await health.expectNamed(down(3))
     await wipe(3)
     await write()
     await cluster.start(3)
@@ -164,6 +169,10 @@ test(
     expect(removed).toMatch(
       /The voters are now 1, 2\.\nWith fewer than three voters, the cluster cannot survive the loss of one/
     )
+    await health.expectNamed({
+      conditions: ['voter-missing'],
+      text: /only 2 voters instead of 3.*node 4 does not vote/
+    })
     await cluster.start(5)
     await expectWhole([1, 2, 5], [1, 2, 4])
   },
@@ -211,6 +220,7 @@ test(
       await wipe(id)
       await cluster.start(id)
     }
+    await health.expectNamed({ conditions: ['no-active-controller'], text: /voters 2, 3 have lost their metadata/ })
     await until(
       'the logs name the command',
       () => [1, 2, 3].every((id) => logOf(id).includes('gregor recover-quorum')),
@@ -247,13 +257,16 @@ test(
         : {})
     })
     cluster = await startTestCluster({ brokers: 6, later: [4, 5, 6], settings })
+    health = new HealthWatch(cluster)
     written = []
     for (const id of [4, 5, 6]) await cluster.start(id)
     await untilCaughtUp([4, 5, 6])
     await killBroker(cluster, 1)
+    await health.expectNamed({ conditions: ['quorum-at-risk'], text: /voter 1 is silent/ })
     await succeed(['topics', 'create', 'orders', '--partitions', '6', '--replication-factor', '3', '--timeout', '60'])
     await write()
     await Promise.all([killBroker(cluster, 2), killBroker(cluster, 3)])
+    await health.expectNamed({ conditions: ['no-active-controller'] })
     const recover = ['recover-quorum', node(1).propertiesFile]
     expect(await gregor(recover)).toMatchObject({ code: 1, stderr: expect.stringContaining('--accept-loss') })
     expect(await succeed([...recover, '--accept-loss'])).toMatch(/newest metadata is on node [456]/)

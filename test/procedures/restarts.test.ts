@@ -8,6 +8,7 @@ import { ZERO_TOPIC_ID } from '@gregor/base'
 import { FetchApi } from '@gregor/protocol/messages/fetch'
 import { CertificateAuthority } from '../support/certificates.ts'
 import { activeController } from '../support/cluster.ts'
+import { down } from '../support/health-watch.ts'
 import { releaseCommand } from '../support/releases.ts'
 import { freePorts, freePortsOfHost } from '../support/ports.ts'
 import { run } from '../support/run.ts'
@@ -67,7 +68,7 @@ describe('one version', () => {
     'the commands identify a dead broker, which is then restarted',
     async ({ site, createTopic, killAfterwards }) => {
       const topic = await createTopic('watched', [2, 1, 3])
-      await site.kill(2)
+      await site.killAndDiagnose(2)
       await site.untilReported('doctor', /[Bb]roker 2/)
       expect((await site.tryGregor('doctor')).code).toBe(1)
       await site.untilReported('why watched-0', /[Bb]roker 2/)
@@ -81,7 +82,7 @@ describe('one version', () => {
     ['no-active-controller.md'],
     'the quorum recovers when two stopped voters are started one after the other',
     async ({ site }) => {
-      await site.kill(1, 2)
+      await site.killAndDiagnose(1, 2)
       await site.untilReported('doctor', /controller/)
       await site.start(1)
       await retry('changing a config', () => site.gregor('configs set topic orders segment.ms=604800001'))
@@ -95,6 +96,7 @@ describe('one version', () => {
     async ({ site, orders, killAfterwards }) => {
       const [other, , frozen] = (await restartOrder(site)) as [number, number, number]
       site.cluster.process(frozen).signal('SIGSTOP')
+      await site.health.expectNamed(down(frozen))
       const layout = { ...site.cluster.layout, brokers: site.cluster.layout.brokers.filter(({ id }) => id !== frozen) }
       await retry('electing another controller', () => activeController(layout))
       await site.kill(frozen)
@@ -132,7 +134,7 @@ describe('one version', () => {
     })
     await site.stop(1)
     await site.start(1)
-    await site.untilReported('doctor', /certificate.*expires/)
+    await site.health.expectNamed({ conditions: ['certificate-expires'], brokers: [1], text: /certificate.*expires/ })
     copyFileSync(authority.issue('/CN=renewed', { days: 365 }).file, store)
     const isRenewed = async (): Promise<void> => {
       const socket = connect({ host: '127.0.0.1', port, ca: readFileSync(authority.file) })

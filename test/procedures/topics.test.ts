@@ -4,7 +4,7 @@ import { listAll } from '@gregor/tier'
 import { bodyOf } from '@gregor/tier/bucket'
 import { startTestStore, type TestStore } from '../support/seaweed.ts'
 import { FaultyProxy, pass, refuse } from '../tier/faulty-proxy.ts'
-import { retry } from './support/client.ts'
+import { retry, retryChange } from './support/client.ts'
 import { type Ledger, messages } from './support/ledger.ts'
 import { proceduresOn, type Stage } from './support/procedure.ts'
 import { acceptJobs } from './support/share-worker.ts'
@@ -36,7 +36,7 @@ describe('replicas', () => {
       const { site, createTopic, killAfterwards } = stage
       await site.start(4)
       const pair = await createTopic('pair', [1, 4])
-      await site.kill(4)
+      await site.killAndDiagnose(4)
       await site.untilReported('why pair-0', /min\.insync\.replicas/)
       await site.gregor('configs set topic pair min.insync.replicas=1')
       await pair.write(messages('alone', 100))
@@ -99,6 +99,7 @@ describe('replicas', () => {
       await site.electUnclean('hanging', 2)
       await site.start(4, 1)
       await site.untilLeads(4, ['hanging'])
+      await site.untilReported('doctor', /open transaction blocks 1 partition \(hanging-0\)/)
       expect(await site.client.offset('hanging', 'end', { committed: true })).toBe(offset)
       const partition = '--topic hanging --partition 0'
       expect(await site.kafka('kafka-transactions', `describe-producers ${partition}`)).toMatch(
@@ -148,6 +149,7 @@ describe('queues and the bucket', () => {
       )
       const reject = () => site.gregor('queue work jobs --count 1 -- sh -c', 'exit 65')
       await reject()
+      await site.health.expectNamed({ conditions: ['dead-letters-misconfigured'], text: /dlq\.jobs/ })
       const isLogged = async () =>
         expect(site.cluster.output.some(({ line }) => line.includes('dead letters are dropped'))).toBe(true)
       await retry('dropping the letter', isLogged)
@@ -160,7 +162,7 @@ describe('queues and the bucket', () => {
       await reject()
       await site.untilReported('queue dead jobs', /jobs-0@0/)
       await site.gregor('topics delete dlq.jobs')
-      await retry('deleting the group', () => site.gregor('groups delete jobs'), 500)
+      await retryChange('deleting the group', () => site.gregor('groups delete jobs'), /group jobs does not exist/)
     }
   )
 
@@ -184,7 +186,11 @@ describe('queues and the bucket', () => {
       await site.untilReported('why backlog-0@50 --group backlog', /backlog-0@50/)
       await site.gregor('configs set topic backlog retention.ms=604800000')
       await work(entries.length)
-      await retry('deleting the group', () => site.gregor('groups delete backlog'), 500)
+      await retryChange(
+        'deleting the group',
+        () => site.gregor('groups delete backlog'),
+        /group backlog does not exist/
+      )
     }
   )
 
@@ -196,7 +202,7 @@ describe('queues and the bucket', () => {
       await untilOnlyInBucket(ledger)
       await store.kill()
       await ledger.write(messages('waiting', 100))
-      await site.untilReported('doctor', /bucket/)
+      await site.health.expectNamed({ conditions: ['bucket-fails'], text: /^uploads/ })
       await store.start()
       await untilOnlyInBucket(ledger)
     }
@@ -210,6 +216,7 @@ describe('queues and the bucket', () => {
       await site.start(1)
       await site.untilLeads(1, [key])
       await ledger.write(messages('waiting', 100))
+      await site.health.expectNamed({ conditions: ['bucket-fails', 'bucket-settings-wrong'], text: /bucket|^uploads/ })
       await site.untilReported('doctor', /PROBLEM.*bucket/)
       site.edit(1, { [key]: store.settings[key]! })
       await site.restart(1)
@@ -217,9 +224,31 @@ describe('queues and the bucket', () => {
     })
   }
 
+  procedure(
+    ['bucket-fails.md'],
+    'missing bucket settings are added to a broker',
+    async ({ site, createTopic, killAfterwards }) => {
+      const key = 'remote.log.storage.system.enable'
+      const lacking = { brokers: [1], text: /^broker 1 lacks the bucket settings/ }
+      site.edit(1, { [key]: 'false' })
+      await site.restart(1)
+      await site.health.expectNamed({ conditions: ['bucket-settings-differ'], ...lacking })
+      await site.stop(1)
+      await createTopic('unset', [2, 3], tiered)
+      await (
+        await site.cluster.start(1)
+      ).ended
+      await site.health.expectNamed({ conditions: ['bucket-settings-wrong'], ...lacking })
+      site.edit(1, { [key]: 'true' })
+      await site.start(1)
+      killAfterwards(1)
+    }
+  )
+
   procedure(['bucket-fails.md'], 'uploads resume after the quota is raised', async ({ site, createTopic }) => {
     proxy.treat = (passage) => (passage.method === 'PUT' ? refuse(507, 'QuotaExceeded') : pass)(passage)
     const ledger = await createTopic('full', [1, 2, 3], tiered)
+    await site.health.expectNamed({ conditions: ['bucket-fails'], text: /is full/ })
     await site.untilReported('why full-0', /quota|is full/i)
     proxy.treat = pass
     await untilOnlyInBucket(ledger)
@@ -234,6 +263,7 @@ describe('queues and the bucket', () => {
     damaged[1000]! ^= 1
     await store.bucket.put(key, bodyOf(damaged))
     expect((await site.tryGregor('consume flipped')).code).toBe(1)
+    await site.health.expectNamed({ conditions: ['bucket-fails'], text: /cannot read old records.*flipped-0/ })
     await site.untilReported('why flipped-0', key.split('/').at(-1)!)
     await store.bucket.put(key, bodyOf(intact))
     await ledger.check()
@@ -247,6 +277,7 @@ describe('queues and the bucket', () => {
     await site.stop(1)
     await site.start(1)
     await site.untilLeads(1, ['missing'])
+    await site.health.expectNamed({ conditions: ['bucket-fails'], text: /missing offsets 0 to 99/ })
     await site.untilReported('why missing-0', /the bucket is missing offsets 0 to 99/)
     await site.gregor(`topics trim missing --before ${ledger.entries.length}`)
     ledger.entries = []

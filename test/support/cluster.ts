@@ -9,6 +9,7 @@ import {
   startLocalCluster
 } from '@gregor/server'
 import { freePorts } from './ports.ts'
+import { withoutExtraCertificates } from './run.ts'
 import { SecuredCluster } from './secured-cluster.ts'
 
 /** A cluster of real broker processes with its own directory and ports. */
@@ -67,7 +68,7 @@ export async function startTestCluster(options: TestClusterOptions = {}): Promis
       ...(typeof settings === 'function' ? settings(broker) : settings),
       ...security?.settings(broker)
     }),
-    ...(environment === undefined ? {} : { environment }),
+    environment: { ...withoutExtraCertificates, ...environment },
     ...(commandOf === undefined ? {} : { commandOf }),
     onLine: (broker, line) => output.push({ broker, line })
   })

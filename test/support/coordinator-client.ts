@@ -68,6 +68,13 @@ export type Offsets = Readonly<Record<number, number>>
 
 type Target = { readonly broker: number } | { readonly group: string } | Pick<Producer, 'transactionalId'> | 'leader'
 
+interface Call<Request, RequestInput, Response, ResponseInput> {
+  readonly api: Api<Request, RequestInput, Response, ResponseInput>
+  readonly version: number
+  readonly message: RequestInput
+  readonly alreadyDone?: number
+}
+
 const RETRY_MS = 50
 const ATTEMPTS_MAX = 2400
 const alsoRetried: ReadonlySet<number> = new Set([
@@ -92,11 +99,29 @@ export class CoordinatorClient {
   }
 
   /** The target `leader` means the leader of the topic's first partition. */
-  async request<Request, RequestInput, Response, ResponseInput>(
+  request<Request, RequestInput, Response, ResponseInput>(
     target: Target,
     api: Api<Request, RequestInput, Response, ResponseInput>,
     version: number,
     message: RequestInput
+  ): Promise<Response> {
+    return this.#request(target, { api, version, message })
+  }
+
+  /**
+   * Sends a request that is not idempotent. If an attempt took effect but was not confirmed, the broker responds to the
+   * next attempt with the error `alreadyDone`, which then counts as success.
+   */
+  async requestChange<Request, RequestInput, Response, ResponseInput>(
+    target: Target,
+    call: Required<Call<Request, RequestInput, Response, ResponseInput>>
+  ): Promise<void> {
+    await this.#request(target, call)
+  }
+
+  async #request<Request, RequestInput, Response, ResponseInput>(
+    target: Target,
+    { api, version, message, alreadyDone }: Call<Request, RequestInput, Response, ResponseInput>
   ): Promise<Response> {
     const name = JSON.stringify(target, ['broker', 'group', 'transactionalId'])
     let problem = 'no response'
@@ -108,7 +133,7 @@ export class CoordinatorClient {
       const response = broker > 0 ? await this.#transport.send(broker, api, version, message) : undefined
       if (response !== undefined) {
         const errorCode = firstError(response)
-        if (errorCode === undefined) return response
+        if (errorCode === undefined || (attempt > 0 && errorCode === alreadyDone)) return response
         problem = errorInfo(errorCode).name
         if (!errorInfo(errorCode).retriable && !alsoRetried.has(errorCode)) break
       }
@@ -120,7 +145,15 @@ export class CoordinatorClient {
   async createTopic(numPartitions: number): Promise<void> {
     const replicationFactor = this.#transport.brokers.length
     const topics = [{ name: this.topic, numPartitions, replicationFactor, assignments: [], configs: [] }]
-    await this.request({ broker: 1 }, CreateTopicsApi, 7, { topics, timeoutMs: 60_000 })
+    await this.requestChange(
+      { broker: 1 },
+      {
+        api: CreateTopicsApi,
+        version: 7,
+        message: { topics, timeoutMs: 60_000 },
+        alreadyDone: ErrorCode.TOPIC_ALREADY_EXISTS
+      }
+    )
   }
 
   async commit(group: string, offsets: Offsets): Promise<void> {

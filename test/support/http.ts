@@ -26,7 +26,7 @@ export interface HttpReply {
 }
 
 /** Returns a broker's HTTP base URL, without a trailing slash. */
-export function urlOf({ layout }: Pick<LocalCluster, 'layout'>, broker = 1): string {
+export function urlOf({ layout }: Pick<LocalCluster, 'layout'>, broker = layout.brokers[0]!.id): string {
   return `http://${layout.host}:${layout.brokers.find(({ id }) => id === broker)!.adminPort}`
 }
 

@@ -3,9 +3,9 @@ import kafkajs, { type Admin, type Kafka, type RetryOptions } from 'kafkajs'
 const patientRetries: RetryOptions = { retries: 40, initialRetryTime: 50, maxRetryTime: 500 }
 
 /** Returns a kafkajs client that logs nothing and retries for longer than a leader election takes. */
-export function kafkaClient(bootstrap: string, retry = patientRetries): Kafka {
+export function kafkaClient(bootstrap: string, retry = patientRetries, clientId = 'test'): Kafka {
   return new kafkajs.Kafka({
-    clientId: 'test',
+    clientId,
     brokers: bootstrap.split(','),
     logLevel: kafkajs.logLevel.NOTHING,
     connectionTimeout: 2000,

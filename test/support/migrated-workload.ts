@@ -1,3 +1,4 @@
+import { ErrorCode } from '@gregor/protocol'
 import { ConsumerGroupHeartbeatApi } from '@gregor/protocol/messages/consumer-group-heartbeat'
 import { DeleteGroupsApi } from '@gregor/protocol/messages/delete-groups'
 import { OffsetDeleteApi } from '@gregor/protocol/messages/offset-delete'
@@ -164,14 +165,25 @@ export class MigratedWorkload {
   }
 
   async #deleteGroup(group: string): Promise<void> {
-    await this.#client.request({ group }, DeleteGroupsApi, 2, { groupsNames: [group] })
+    await this.#client.requestChange(
+      { group },
+      { api: DeleteGroupsApi, version: 2, message: { groupsNames: [group] }, alreadyDone: ErrorCode.GROUP_ID_NOT_FOUND }
+    )
   }
 
   async #joinAndLeave(group: string): Promise<void> {
     const member = { groupId: group, memberId: 'member' }
     const subscription = { rebalanceTimeoutMs: 60_000, subscribedTopicNames: [this.#client.topic], topicPartitions: [] }
     await this.#client.request({ group }, ConsumerGroupHeartbeatApi, 1, { ...member, ...subscription, memberEpoch: 0 })
-    await this.#client.request({ group }, ConsumerGroupHeartbeatApi, 1, { ...member, memberEpoch: -1 })
+    await this.#client.requestChange(
+      { group },
+      {
+        api: ConsumerGroupHeartbeatApi,
+        version: 1,
+        message: { ...member, memberEpoch: -1 },
+        alreadyDone: ErrorCode.UNKNOWN_MEMBER_ID
+      }
+    )
   }
 }
 

@@ -15,11 +15,15 @@ export interface RunOptions {
   readonly cwd?: string
 }
 
+/** Node 20 spends a third of a `gregor` command's CPU time on reading the machine's extra CA certificates. */
+export const withoutExtraCertificates = { NODE_EXTRA_CA_CERTS: undefined }
+
 /** Runs a program to completion, or kills it if it times out. Rejects if the program cannot be started. */
 export async function run(command: string, args: readonly string[], options: RunOptions = {}): Promise<RunResult> {
+  const isGregor = [command, args[0] ?? ''].some((path) => /\/gregor(?:\.cjs)?$/.test(path))
   const child = spawn(command, args, {
     stdio: ['pipe', 'pipe', 'pipe'],
-    env: { ...process.env, ...options.environment },
+    env: { ...process.env, ...(isGregor && withoutExtraCertificates), ...options.environment },
     cwd: options.cwd,
     timeout: options.timeoutMs ?? 60_000,
     killSignal: 'SIGKILL'

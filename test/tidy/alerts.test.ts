@@ -8,18 +8,22 @@ const ids = Object.keys(conditions) as ConditionId[]
 
 /** Most rules end with their threshold. For the other rules, these patterns extract the threshold. */
 const thresholdPatterns: Readonly<Record<string, RegExp>> = {
-  GregorDiskFills: /, (\d+) \* 3600\) < 0$/m,
+  GregorDiskFills: /, (\d+) \* 3600\).* < 0$/m,
   GregorTransactionHangs: /for: (\d+)m$/m
 }
+
+/** This alert is about Prometheus's own targets, so it has no health condition. */
+const targetsMissing = { name: 'GregorTargetsMissing', threshold: 0, severity: 'critical', runbook: 'targets-missing' }
 
 const rules = readFileSync(join(repository, 'deploy/prometheus/alerts.yml'), 'utf8')
   .split(/^ +- alert: /m)
   .slice(1)
-  .map((text) => {
+  .map((withNextRules) => {
+    const text = withNextRules.split(/^ +- record: /m)[0]!
     const name = /^\w+/.exec(text)![0]
     return {
       name,
-      threshold: Number((thresholdPatterns[name] ?? / (?:[<>]|==) ([\d.]+)$/m).exec(text)?.[1]),
+      threshold: Number((thresholdPatterns[name] ?? / (?:[<>]|==) ([\d.]+)\n +(?:for|labels):/).exec(text)?.[1]),
       severity: /severity: (\w+)/.exec(text)?.[1],
       runbook: /runbook_url: docs\/runbooks\/([\w-]+)\.md$/m.exec(text)?.[1]
     }
@@ -32,7 +36,7 @@ test('the alert rules and the health conditions have the same names, thresholds,
     return name === null ? [] : { name, threshold, severity, runbook: runbookOf(id) }
   })
   const byName = (a: { name: string }, b: { name: string }): number => a.name.localeCompare(b.name)
-  expect(rules.toSorted(byName)).toEqual(expected.toSorted(byName))
+  expect(rules.toSorted(byName)).toEqual([...expected, targetsMissing].toSorted(byName))
 })
 
 test('every runbook that a condition refers to exists', () => {

@@ -10,7 +10,7 @@ import { packageDirectories, repository, sourceFiles } from '../support/sources.
 const groups = {
   shared: ['raft-ts', 'base', 'config', 'tls', 'protocol', 'schemas'],
   broker: ['rpc', 'log', 'metadata', 'controller', 'replication', 'tier', 'coordinator', 'share', 'kafka-api'],
-  clients: ['client', 'admin'],
+  clients: ['client', 'link', 'admin'],
   services: ['http', 'registry', 'rest', 'console-api', 'console'],
   apps: ['cli', 'migrate', 'server'],
   testing: ['simulator', 'testing']

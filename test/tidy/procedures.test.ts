@@ -11,7 +11,12 @@ const elsewhere: Readonly<Record<string, string>> = {
   'plan-a-cluster': 'It has no steps.',
   'install-with-systemd': 'test/deploy/systemd.test.ts installs the unit, and kills its broker.',
   'run-in-containers': 'test/compose starts the containers, and kills them.',
-  'install-in-kubernetes': 'test/kubernetes installs the manifests in a real cluster, and kills brokers.'
+  'install-in-kubernetes': 'test/kubernetes installs the manifests in a real cluster, and kills brokers.',
+  'link-fails.md': 'It needs a second cluster. test/links/runbooks.test.ts follows it.',
+  'link-behind.md': 'It needs a second cluster. test/links/runbooks.test.ts follows it.',
+  'link-lost-records.md': 'It needs a second cluster. test/links/runbooks.test.ts follows it.',
+  'link-source-written.md': 'It needs a second cluster. test/links/runbooks.test.ts follows it.',
+  'targets-missing.md': 'It changes no broker. test/observability removes the targets of a cluster and adds them again.'
 }
 
 const headings = (page: string, heading: RegExp): string[] =>

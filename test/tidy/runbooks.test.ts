@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from '@jest/globals'
 import { metricTables } from '../../packages/apps/server/src/metric-tables.ts'
+import { hostMetrics } from '../../packages/apps/server/src/metrics/host-metrics.ts'
 import { repository } from '../support/sources.ts'
 
 const directory = join(repository, 'docs', 'runbooks')
@@ -11,12 +12,13 @@ const rules = read('deploy', 'prometheus', 'alerts.yml')
   .slice(1)
 const alerts = rules.map((text) => ({
   name: /^\w+/.exec(text)![0],
-  expression: /expr: (?:>-\s+)?(.*)$/m.exec(text)![1]!,
   severity: /severity: (\w+)/.exec(text)?.[1],
   page: /runbook_url: docs\/runbooks\/([\w-]+\.md)$/m.exec(text)?.[1]
 }))
 const pages = readdirSync(directory)
-const metrics = new Set(metricTables.flatMap((table) => Object.values(table)).map(({ name }) => name as string))
+const metrics = new Set(
+  [...metricTables, hostMetrics].flatMap((table) => Object.values(table)).map(({ name }) => name as string)
+)
 const commands = new Set(
   [...read('docs', 'reference', 'cli.md').matchAll(/^## gregor (.*)$/gm)].map(([, command]) => command!)
 )
@@ -56,7 +58,7 @@ describe('runbooks', () => {
   })
 
   test('alerts use only metrics that exist', () => {
-    const used = alerts.flatMap(({ expression }) => metricsIn(expression))
+    const used = metricsIn(read('deploy', 'prometheus', 'alerts.yml'))
     expect(used.length).toBeGreaterThan(20)
     expect(used.filter((name) => !metrics.has(name))).toEqual([])
   })

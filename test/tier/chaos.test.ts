@@ -3,6 +3,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { down, HealthWatch } from '../support/health-watch.ts'
 import { checkHistory } from '../support/history.ts'
 import { kafkaClient, withAdmin } from '../support/kafka.ts'
 import { type Load, startLoad } from '../support/load.ts'
@@ -19,6 +20,7 @@ let proxy: FaultyProxy
 let cluster: TestCluster
 let topic: TieredTopic
 let load: Load
+let health: HealthWatch
 
 beforeAll(async () => {
   store = await startTestStore()
@@ -33,6 +35,7 @@ beforeAll(async () => {
       'gregor.tier.timeout.ms': String(TIMEOUT_MS)
     })
   })
+  health = new HealthWatch(cluster)
   const replicas = [...brokers, ...brokers].map((first) => [first, ...brokers.filter((id) => id !== first)])
   const configs = { 'min.insync.replicas': 2, 'segment.bytes': 8192, 'local.retention.ms': 1 }
   topic = await new TieredTopic(cluster, store, 'chaos').create(replicas, configs)
@@ -58,6 +61,8 @@ async function goesOn(what: string, measure: () => Promise<number> | number): Pr
 }
 const writesGoOn = (): Promise<void> => goesOn('writes', () => load.acknowledged.size)
 const uploadsGoOn = (): Promise<void> => goesOn('uploads', () => topic.offset('lastTiered'))
+
+const bucketFails = (text: RegExp): Promise<void> => health.expectNamed({ conditions: ['bucket-fails'], text })
 
 async function startAgain(id: number, { replicas } = { replicas: 3 }, of = topic): Promise<void> {
   await cluster.start(id)
@@ -92,6 +97,7 @@ function treatInTurn(treatments: readonly Treatment[]): () => number {
 }
 
 test('brokers serve clients while the bucket is missing and start using it once it exists', async () => {
+  await bucketFails(/the bucket cold does not exist/)
   await until('the log names the cause', () => said(/cannot use the bucket: the bucket cold does not exist/))
   await writesGoOn()
   // The request that writes the marker is sent twice by the proxy, so the store responds that the marker already
@@ -100,9 +106,32 @@ test('brokers serve clients while the bucket is missing and start using it once 
   await until('a broker has the bucket', () => said(/the bucket is ready/), 90_000)
 })
 
+const afterItsTime: Treatment = (passage) => pause(TIMEOUT_MS + 200).then(() => pass(passage))
+
+test('slow and repeated requests are not reported, because uploads still succeed', async () => {
+  await health.untilSilent()
+  treatInTurn([(passage) => pause(100).then(() => pass(passage)), twice])
+  await health.expectSilentDuring(uploadsGoOn)
+})
+
+// Brokers retry each request, so a single failure has no effect that could be reported. A lasting failure has.
+test.each<[string, Treatment]>([
+  ['is throttled', refuse(503, 'SlowDown')],
+  ['fails in the store', refuse(500, 'InternalError')],
+  ['is interrupted', (passage) => passage.forwardHalf()],
+  ['loses its response', async (passage) => void (await passage.forward())],
+  ['times out', afterItsTime]
+])('the health engine names the bucket if every upload %s', async (_, treatment) => {
+  proxy.treat = (passage) => (isUpload(passage) ? treatment(passage) : pass(passage))
+  // A request has failed only once its timeout has expired.
+  if (treatment === afterItsTime) await pause(TIMEOUT_MS)
+  await bucketFails(/uploads fail/)
+  proxy.treat = pass
+  await health.untilSilent()
+})
+
 test('segments are uploaded despite slow, rejected, repeated and interrupted requests', async () => {
   await uploadsGoOn()
-  const afterItsTime: Treatment = (passage) => pause(TIMEOUT_MS + 200).then(() => pass(passage))
   const treated = treatInTurn([...hiccups, afterItsTime])
   await until('each fault has struck three times', () => treated() >= 3 * (hiccups.length + 1), 60_000)
   await uploadsGoOn()
@@ -113,6 +142,7 @@ test.each([
   ['full', refuse(403, 'QuotaExceeded'), /cannot upload: the bucket cold is full/]
 ])('while the bucket is %s, producers keep working and the log reports the cause', async (_, treatment, cause) => {
   proxy.treat = (passage) => (isUpload(passage) ? treatment(passage) : pass(passage))
+  await bucketFails(new RegExp(cause.source.replace('cannot upload: ', '')))
   await until('the log names the cause', () => said(cause), 90_000)
   await writesGoOn()
   expect(await topic.offset('localStart')).toBeLessThanOrEqual((await topic.offset('lastTiered')) + 1)
@@ -126,10 +156,13 @@ test.each([
 })
 
 test('producers keep working while the store is down, and uploads resume when it is back', async () => {
+  await health.untilSilent()
   await store.kill()
+  await bucketFails(/^uploads/)
   await writesGoOn()
   await store.start()
   await uploadsGoOn()
+  await health.untilSilent()
 })
 
 test.each<[string, (passage: Passage, kill: () => Promise<void>) => Promise<unknown>]>([
@@ -190,10 +223,12 @@ test('after an unclean election, readers see only one history, and retention del
   await killBroker(cluster, 2)
   await write(unclean, 'of the lost leader', 10)
   await killBroker(cluster, 1)
+  await health.expectNamed(down(1, 2))
   await cluster.start(2)
   await until('the stale replica leads', async () => (await unclean.partitions())[0]!.leaderId === 2, 90_000)
   const after = await write(unclean, 'of the next leader', 15)
   await startAgain(1, { replicas: 2 }, unclean)
+  await health.untilSilent()
 
   const read = await readAll(cluster.layout, unclean.name, { partitions: 1 })
   expect(read.map(({ value }) => value)).toEqual([...shared, ...after])
@@ -220,6 +255,7 @@ function killAtFirstDeletion(): Promise<number> {
 // 15 minutes to find the objects that the delayed uploads created.
 test('retention deletes every object even if the leader is killed partway through', async () => {
   await killBroker(cluster, 3)
+  await health.expectNamed(down(3))
   await startAgain(3)
   const victim = killAtFirstDeletion()
   await topic.set({ 'retention.ms': 1 })

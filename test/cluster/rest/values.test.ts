@@ -1,5 +1,6 @@
 // Every route of a real broker must either preserve a schema-encoded value exactly or reject it.
 import { describe, expect, test } from '@jest/globals'
+import { http } from '../../support/http.ts'
 import { lines, type Parsed, parseLines, refused, v2 } from './client.ts'
 import { curl, withOneBroker } from './one-broker.ts'
 
@@ -176,3 +177,44 @@ test('a read is rejected if it has an offset but no partition, even if the offse
   for (const from of ['17', '5000000090'])
     expect(await curl.get(`/v1/topics/clicks?follow=false&from=${from}`)).toMatchObject(refused(400, 400, 'as in 0:12'))
 })
+
+test.each(['utf8', 'utf16le'] as const)(
+  'every kind of JSON body may start with a byte order mark: %s',
+  async (encoding) => {
+    const topic = `marked-${encoding}`
+    const send = async (path: string, text: string, type = 'application/json') => {
+      const body = Buffer.from(`\ufeff${text}`, encoding)
+      const reply = await http(curl.url + path, { body, headers: { 'content-type': type } })
+      expect([path, reply.status < 300 ? 'ok' : reply.text]).toEqual([path, 'ok'])
+      return reply.json as Parsed
+    }
+    const topics = `${await curl.v3()}/topics`
+    await send(topics, JSON.stringify({ topic_name: topic, partitions_count: 1 }))
+    await send('/admin/v1/topics', JSON.stringify({ topic: `${topic}-2`, partitions: 1 }))
+    const { id } = await send(`/subjects/${topic}-value/versions`, JSON.stringify({ schema: '\ufeff"string"' }))
+    expect(
+      await send(`/subjects/${topic}-value`, '{"schema":"\\"string\\""}', 'application/json; charset=iso-8859-1')
+    ).toMatchObject({ id })
+    await send(
+      `/subjects/${topic}-key/versions`,
+      JSON.stringify({ schemaType: 'PROTOBUF', schema: '\ufeffsyntax = "proto3"; message A {}' })
+    )
+
+    await send(`/v1/topics/${topic}`, '"é"')
+    await send(`/v1/topics/${topic}`, '"é"\r\n', lines)
+    await send(`/topics/${topic}`, '{"records":[{"value":"é"}]}', v2('json'))
+    await send(`${topics}/${topic}/records`, '{"value":{"type":"JSON","data":"é"}}')
+    await send(`${topics}/${topic}/records:batch`, '{"entries":[{"id":"a","value":{"type":"JSON","data":"é"}}]}')
+    await send(`/v1/topics/${topic}?schema=latest`, '"é"')
+    await send(`/v1/topics/${topic}`, 'é', 'application/octet-stream')
+    const expected = [
+      ...Array<Buffer>(5).fill(Buffer.from('"é"')),
+      hex(`${prefix(id)} 04 c3a9`),
+      Buffer.from('\ufeffé', encoding)
+    ]
+    expect((await storedIn(topic)).map(({ value }) => value)).toEqual(expected.map((bytes) => bytes.toString('base64')))
+
+    const [taken] = await curl.take(topic, `topic=${topic}`)
+    await send(`/v1/queues/${topic}/accept`, JSON.stringify(taken), lines)
+  }
+)

@@ -1,5 +1,6 @@
 import type { SeededRandom } from '@gregor/simulator'
 import { setTimeout as pause } from 'node:timers/promises'
+import { type Cause, cutOff, down } from '../../support/health-watch.ts'
 import type { Fault, Trial } from '../run/site.ts'
 import type { Links } from './links.ts'
 import type { Operator } from './operator.ts'
@@ -24,6 +25,8 @@ const minuteMs = 60_000
 const jumpMs = { back: 50 * minuteMs, ahead: 12 * 60 * minuteMs }
 
 const seconds = (random: SeededRandom, least: number, most: number) => pause(1000 * random.between(least, most))
+const hold = (scene: Scene, cause: Cause, least: number, most: number) =>
+  scene.hold(cause, 1000 * scene.random.between(least, most))
 const anyLeader = ({ operator, random }: Scene) => operator.observer.leaderOf(random.int(operator.observer.partitions))
 
 async function anyFollower(scene: Scene): Promise<number> {
@@ -32,22 +35,25 @@ async function anyFollower(scene: Scene): Promise<number> {
 }
 
 /** Kills several brokers simultaneously with SIGKILL, and restarts them after a delay. */
-async function bounce({ operator, random }: Scene, ids: readonly number[]): Promise<void> {
+async function bounce(scene: Scene, ids: readonly number[]): Promise<void> {
+  const { operator } = scene
   await Promise.all(ids.map((id) => operator.kill(id)))
-  await seconds(random, 0.5, 4)
+  await hold(scene, down(...ids), 0.5, 4)
   await Promise.all(ids.map((id) => operator.start(id)))
 }
 
-async function freeze({ operator, random }: Scene, id: number): Promise<void> {
+async function freeze(scene: Scene, id: number): Promise<void> {
+  const { operator } = scene
   operator.freeze(id)
-  await seconds(random, 1, 13)
+  await hold(scene, down(id), 1, 13)
   operator.thaw(id)
 }
 
 /** Isolates a broker from the other brokers. Clients can still reach every broker. */
-async function isolate({ links, random }: Scene, id: number): Promise<void> {
+async function isolate(scene: Scene, id: number): Promise<void> {
+  const { links } = scene
   links.changeAround(id, { held: true })
-  await seconds(random, 3, 14)
+  await hold(scene, cutOff(id), 3, 14)
   links.changeAround(id, { held: false })
 }
 
@@ -70,6 +76,7 @@ const faults: readonly SceneFault[] = [
       for (let round = 0; round < 5; round++) {
         const leader = await scene.operator.observer.leaderOf(partition)
         await scene.operator.kill(leader)
+        if (round === 0) await scene.hold(down(leader))
         await scene.writesGoOn(3000)
         await scene.operator.start(leader)
         await scene.writesGoOn(10_000)
@@ -81,18 +88,22 @@ const faults: readonly SceneFault[] = [
   { kind: 'freeze the controller', strike: async (scene) => freeze(scene, await scene.operator.activeController()) },
   {
     kind: 'restart',
-    async strike({ operator, random }) {
+    async strike(scene) {
+      const { operator, random } = scene
       const id = random.pick(operator.ids)!
       await operator.stop(id)
+      await scene.hold(down(id))
       await operator.start(id)
     }
   },
   {
     kind: 'delay one broker',
-    async strike({ links, operator, random }) {
+    async strike(scene) {
+      const { links, operator, random } = scene
       const id = random.pick(operator.ids)!
-      links.changeAround(id, { delayMs: random.skewed(20, 1000) })
-      await seconds(random, 4, 10)
+      // Short delays are not reported, because brokers in different regions have them all the time.
+      links.changeAround(id, { delayMs: scene.isWatched ? 1000 : random.skewed(20, 1000) })
+      await hold(scene, cutOff(id), 4, 10)
       links.changeAround(id, { delayMs: 0 })
     }
   },
@@ -101,7 +112,7 @@ const faults: readonly SceneFault[] = [
     async strike(scene) {
       const [from, to] = anyPair(scene)
       scene.links.change(from, to, { held: true })
-      await seconds(scene.random, 3, 14)
+      await hold(scene, cutOff(from, to), 3, 14)
       scene.links.change(from, to, { held: false })
     }
   },
@@ -115,7 +126,7 @@ const faults: readonly SceneFault[] = [
       ] as const) {
         scene.links.change(from, to, { held: true })
       }
-      await seconds(scene.random, 3, 14)
+      await hold(scene, cutOff(one, other), 3, 14)
       scene.links.reset(one, other)
       scene.links.change(one, other, { held: false })
       scene.links.change(other, one, { held: false })
@@ -124,6 +135,7 @@ const faults: readonly SceneFault[] = [
   { kind: 'isolate the leader', strike: async (scene) => isolate(scene, await anyLeader(scene)) },
   { kind: 'isolate the controller', strike: async (scene) => isolate(scene, await scene.operator.activeController()) },
   {
+    // The health engine need not name this fault. Brokers reconnect at once, so no state lasts long enough to report.
     kind: 'reset storm',
     async strike(scene) {
       for (let round = 0; round < 20; round++) {
@@ -135,29 +147,31 @@ const faults: readonly SceneFault[] = [
   {
     kind: 'fail syncs',
     async strike(scene) {
-      const { operator, random } = scene
+      const { operator } = scene
       const id = await anyLeader(scene)
       await operator.failSyncs(id)
-      await seconds(random, 0, 2)
+      await hold(scene, down(id), 0, 2)
       await operator.start(id)
     }
   },
   {
     kind: 'jump of a clock',
-    async strike({ operator, random }) {
+    async strike(scene) {
+      const { operator, random } = scene
       const id = random.pick(operator.ids)!
       await operator.setClock(id, Math.round(random.between(-jumpMs.back, jumpMs.ahead)))
-      await seconds(random, 2, 8)
+      await hold(scene, { conditions: ['clock-skew'], brokers: [id], isAnyEnough: true }, 2, 8)
       await operator.setClock(id, 0)
     }
   },
   {
     kind: 'wipe a disk',
-    async strike({ operator, random }) {
+    async strike(scene) {
+      const { operator, random } = scene
       const id = random.pick(operator.ids)!
       await operator.kill(id)
       await operator.wipe(id)
-      await seconds(random, 0, 2)
+      await hold(scene, down(id), 0, 2)
       await operator.start(id)
     }
   }
@@ -165,7 +179,11 @@ const faults: readonly SceneFault[] = [
 
 const fullDisk: SceneFault = {
   kind: 'fill a disk',
-  strike: ({ operator, random }) => operator.fillDisk(1000 * random.between(2, 6))
+  // The broker exits if it cannot write its metadata log.
+  strike: (scene) =>
+    scene.operator.fillDisk((id) =>
+      hold(scene, { conditions: ['disk-short', 'disk-low', 'broker-not-ready', 'broker-down'], brokers: [id] }, 2, 6)
+    )
 }
 
 /** Returns the faults that this environment supports. */

@@ -93,12 +93,12 @@ export class Operator {
    * Temporarily fills the small disk. Afterwards, it restarts the broker that uses the disk, because that broker may
    * have exited.
    */
-  async fillDisk(durationMs: number): Promise<void> {
+  async fillDisk(whileFull: (broker: number) => Promise<void>): Promise<void> {
     const ballast = this.#ballast!
     const { broker } = ballast
     this.#mayEnd.add(broker)
     await ballast.fill()
-    await pause(durationMs)
+    await whileFull(broker)
     await ballast.free()
     if (this.cluster.process(broker).running) await this.kill(broker)
     await this.start(broker)

@@ -13,7 +13,8 @@ export interface Ballast {
   unmount(): Promise<void>
 }
 
-const sizeMiB = 1024
+/** The health engine reports a disk with less than 1 GiB free, so the disk must be larger than that. */
+const sizeMiB = 1280
 const chunk = Buffer.alloc(1 << 20)
 
 /** Mounts a small tmpfs for the last broker. Returns undefined if this process is not allowed to mount file systems. */

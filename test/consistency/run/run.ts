@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { type Workload, SeededRandom, createGroupsWorkload } from '@gregor/simulator'
+import type { HealthWatch } from '../../support/health-watch.ts'
 import { kafkaClient, withAdmin } from '../../support/kafka.ts'
 import { until } from '../../support/until.ts'
 import { checkHistory } from '../checker/check-history.ts'
@@ -48,6 +49,8 @@ export interface RunOptions {
   /** The duration of fault injection, excluding startup, shutdown and checking. */
   readonly minutes: number
   readonly print: (line: string) => void
+  /** If set, each kind of fault is injected once, and the health engine is checked during and after each fault. The records are then not checked. */
+  readonly health?: HealthWatch
 }
 
 /**
@@ -94,24 +97,28 @@ class Run {
     this.#stage = { world, history: this.#history, topic, partitions, complain }
     this.#transactionsStage = { ...this.#stage, topic: transactionsTopic, partitions: transactionsPartitions }
     this.#observer = new Observer(site, this.#stage, [topic, transactionsTopic])
-    this.#faults = drawFaults(site.faults(this.#observer, complain), this.#faultRandom)
+    const faults = site.faults(this.#observer, complain)
+    this.#faults = options.health === undefined ? drawFaults(faults, this.#faultRandom) : faults
   }
 
   async go(): Promise<RunReport> {
+    const isWatched = this.#options.health !== undefined
     await this.#createTopics()
     const shape = { topics: [{ name: topic, partitions, replicationFactor: 3, minInsyncReplicas: 2 }] }
     const groups = createGroupsWorkload(() => this.#stage.world, shape)
     const load = new LogLoad(this.#stage)
     const transactions = new TransactionLoad(this.#transactionsStage)
-    groups.start()
+    // These groups test rebalances. They read more slowly than the producers write, which the health engine would report.
+    if (!isWatched) groups.start()
     await this.#guarded(async () => {
       await this.#trouble()
-      await this.#comeToRest({ load, transactions, groups })
+      if (!isWatched) await this.#comeToRest({ load, transactions, groups })
     })
     load.abandon()
     transactions.abandon()
     groups.stop()
     this.#observer.close()
+    if (isWatched) await this.#site.stop()
     const report = {
       seed: this.#options.seed,
       minutes: this.#options.minutes,
@@ -119,7 +126,7 @@ class Run {
       strikes: this.#strikes,
       left: this.#site.left,
       groups: groups.counts(),
-      anomalies: checkHistory(this.#history)
+      anomalies: checkHistory(isWatched ? { ...emptyHistory(), complaints: this.#history.complaints } : this.#history)
     }
     if (report.anomalies.length > 0) {
       this.#options.print(`history and logs are kept in ${await keepEvidence(report, this.#site.output)}`)
@@ -148,20 +155,30 @@ class Run {
     const started = performance.now()
     await this.#writesGoOn(healMs)
     await until('trouble may begin', () => this.#site.prepared())
+    const { health } = this.#options
+    await health?.untilSilent()
+    await health?.expectSilentDuring(() => this.#writesGoOn(healMs))
     for (const fault of this.#faults) {
       if (performance.now() - started > this.#options.minutes * 60_000) return
-      if (this.#history.complaints.length > 0) return
-      await pause(calmMs)
+      if (this.#history.complaints.length > 0 && health === undefined) return
+      if (health === undefined) await pause(calmMs)
       await this.#strike(fault)
+      await health?.untilSilent()
     }
   }
 
   async #strike(fault: Fault): Promise<void> {
     const { kind } = fault
+    const { health } = this.#options
     const fromMs = performance.now()
     const trial: Trial = {
       random: this.#faultRandom,
-      writesGoOn: (timeoutMs) => this.#writesGoOn(timeoutMs).catch(() => {})
+      writesGoOn: (timeoutMs) => this.#writesGoOn(timeoutMs).catch(() => {}),
+      isWatched: health !== undefined,
+      // A missed fault must not prevent the fault from being undone.
+      hold: (cause, durationMs = 0) =>
+        health?.expectNamed(cause).catch((error: Error) => this.#stage.complain(`${kind}: ${error.message}`)) ??
+        pause(durationMs)
     }
     await fault.strike(trial)
     const overMs = performance.now()

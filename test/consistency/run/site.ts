@@ -1,12 +1,17 @@
 import type { SeededRandom } from '@gregor/simulator'
 import type { LocalClusterLayout } from '@gregor/server'
 import type { TestCluster } from '../../support/cluster.ts'
+import type { Cause } from '../../support/health-watch.ts'
 import type { Observer } from '../faults/observer.ts'
 
 export interface Trial {
   readonly random: SeededRandom
   /** Resolves when a new batch has been acknowledged in every partition, or when the timeout expires. */
   readonly writesGoOn: (timeoutMs: number) => Promise<void>
+  /** True if the run checks the health engine. */
+  readonly isWatched: boolean
+  /** Keeps a fault in place for `durationMs`. A watched run keeps it until the health engine has named `cause`. */
+  readonly hold: (cause: Cause, durationMs?: number) => Promise<void>
 }
 
 /**

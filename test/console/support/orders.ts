@@ -1,5 +1,6 @@
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
+import { ConsumerGroupHeartbeatApi } from '@gregor/protocol/messages/consumer-group-heartbeat'
 import { FindCoordinatorApi } from '@gregor/protocol/messages/find-coordinator'
 import { OffsetCommitApi } from '@gregor/protocol/messages/offset-commit'
 import type { LocalCluster } from '@gregor/server'
@@ -45,16 +46,26 @@ export class Orders {
   }
 
   /** Commits `offsets[i]` for partition i. */
-  async commit(groupId: string, offsets: readonly number[]): Promise<void> {
+  async commit(groupId: string, offsets: readonly number[], name = 'orders'): Promise<void> {
     const partitions = offsets.map((committedOffset, partitionIndex) => ({
       partitionIndex,
       committedOffset,
       committedMetadata: ''
     }))
-    const message = { groupId, memberId: '', topics: [{ name: 'orders', topicId: ZERO_TOPIC_ID, partitions }] }
+    const message = { groupId, memberId: '', topics: [{ name, topicId: ZERO_TOPIC_ID, partitions }] }
     await until(`${groupId} has committed`, async () => {
       const { topics } = await (await this.coordinator(groupId)).request(OffsetCommitApi, 8, message)
       return topics[0]!.partitions.every(({ errorCode }) => errorCode === ErrorCode.NONE)
+    })
+  }
+
+  /** Adds a KIP-848 member that subscribes to a topic, but never looks up an offset, fetches or commits. */
+  async join(groupId: string, topic: string): Promise<void> {
+    const member = { groupId, memberId: 'idle', memberEpoch: 0, rebalanceTimeoutMs: 600_000, topicPartitions: [] }
+    await until(`${groupId} has a member`, async () => {
+      const request = { ...member, subscribedTopicNames: [topic] }
+      const { errorCode } = await (await this.coordinator(groupId)).request(ConsumerGroupHeartbeatApi, 1, request)
+      return errorCode === ErrorCode.NONE
     })
   }
 

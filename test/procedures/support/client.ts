@@ -34,6 +34,14 @@ export function ok<Response extends { readonly errorCode: number }>(response: Re
 }
 
 /**
+ * Like `ok`, for a request that is not idempotent. An earlier attempt may have succeeded even though its response was
+ * lost, and the broker then responds with `alreadyDone`.
+ */
+export function okOrDone(response: { readonly errorCode: number }, alreadyDone: number): void {
+  if (response.errorCode !== alreadyDone) ok(response)
+}
+
+/**
  * A client that routes requests to leaders and coordinators. It retries after any failure. It shares no code with
  * Gregor's own client. It also works with Apache Kafka.
  */
@@ -84,8 +92,7 @@ export class Client {
     }
     await this.atAny(`creating ${name}`, async (connection) => {
       const { topics } = await connection.request(CreateTopicsApi, 7, { topics: [topic], timeoutMs: 10_000 })
-      // An earlier attempt may have succeeded even though its response was lost.
-      if (topics[0]!.errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS) ok(topics[0]!)
+      okOrDone(topics[0]!, ErrorCode.TOPIC_ALREADY_EXISTS)
     })
   }
 
@@ -137,4 +144,17 @@ export async function retry<Result>(what: string, attempt: () => Promise<Result>
     await pause(pauseMs)
   }
   throw new Error(`${what} did not succeed in ${TIMEOUT_MS} ms:\n${[...new Set(failures.slice(-4))].join('\n')}`)
+}
+
+/**
+ * Retries a command that is not idempotent. An attempt may take effect and still fail, so a later attempt counts as a
+ * success if its error matches `alreadyDone`.
+ */
+export async function retryChange(what: string, attempt: () => Promise<unknown>, alreadyDone: RegExp): Promise<void> {
+  let attempts = 0
+  const tolerant = () =>
+    attempt().catch((error: Error) => {
+      if (attempts++ === 0 || !alreadyDone.test(error.message)) throw error
+    })
+  await retry(what, tolerant, 500)
 }

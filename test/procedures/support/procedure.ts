@@ -32,7 +32,7 @@ export type Procedure = (pages: readonly string[], title: string, steps: (stage:
 
 /**
  * Starts a cluster for the enclosing `describe`. Returns a function for declaring tests on that cluster. Each test
- * carries out a procedure, waits until `gregor doctor` finds no problems, and kills one more node. After that, the
+ * carries out a procedure, waits until the health engine is silent, and kills one more node. After that, the
  * cluster must still accept writes and metadata changes. It must also serve every acknowledged record and committed
  * offset.
  */
@@ -62,7 +62,7 @@ export function proceduresOn(options: () => Promise<SiteOptions> | SiteOptions =
     }
     await site.untilInSync()
     await steps({ site, orders, createTopic, killAfterwards: (id) => (victim = id) })
-    await site.untilHealthy()
+    await site.health.untilSilent()
 
     victim ??= await retry('finding the active controller', () => activeController(site.cluster.layout))
     await site.kill(victim)

@@ -1,9 +1,10 @@
 import { randomBytes } from 'node:crypto'
+import { ErrorCode } from '@gregor/protocol'
 import { DescribeShareGroupOffsetsApi } from '@gregor/protocol/messages/describe-share-group-offsets'
 import { ShareAcknowledgeApi } from '@gregor/protocol/messages/share-acknowledge'
 import { ShareFetchApi } from '@gregor/protocol/messages/share-fetch'
 import { ShareGroupHeartbeatApi } from '@gregor/protocol/messages/share-group-heartbeat'
-import { type Client, ok } from './client.ts'
+import { type Client, ok, okOrDone } from './client.ts'
 import { committedEntries, type Entry } from './ledger.ts'
 
 const ACCEPT = 1
@@ -22,13 +23,15 @@ export interface Delivery {
  */
 export async function acceptJobs(client: Client, topic: string, maxRecords: number): Promise<Delivery[]> {
   const member = { groupId: topic, memberId: randomBytes(16).toString('base64url') }
-  const heartbeat = (memberEpoch: number) =>
+  const heartbeat = (memberEpoch: number, check: (response: { readonly errorCode: number }) => unknown) =>
     client.atCoordinator('group', topic, async (connection) =>
-      ok(await connection.request(ShareGroupHeartbeatApi, 1, { ...member, memberEpoch, subscribedTopicNames: [topic] }))
+      check(
+        await connection.request(ShareGroupHeartbeatApi, 1, { ...member, memberEpoch, subscribedTopicNames: [topic] })
+      )
     )
   const deliveries: Delivery[] = []
   await client.atLeader(topic, 0, async (connection) => {
-    await heartbeat(0)
+    await heartbeat(0, ok)
     const { topicId } = await client.describe(topic)
     const topics = (offsets: readonly number[]) => {
       const acknowledgementBatches = offsets.map((at) => ({
@@ -63,7 +66,8 @@ export async function acceptJobs(client: Client, topic: string, maxRecords: numb
     ok(ok(await connection.request(ShareAcknowledgeApi, 2, request)).responses[0]!.partitions[0]!)
     for (const delivery of taken) delivery.confirmed = true
   })
-  await heartbeat(-1)
+  // Kafka also responds with UNKNOWN_MEMBER_ID if the member has already left, or if its session has expired.
+  await heartbeat(-1, (response) => okOrDone(response, ErrorCode.UNKNOWN_MEMBER_ID))
   return deliveries
 }
 

@@ -4,6 +4,7 @@ import { expect } from '@jest/globals'
 import { MetadataApi } from '@gregor/protocol/messages/metadata'
 import type { LocalBrokerLayout } from '@gregor/server'
 import { killBroker, startTestCluster, type TestCluster, type TestClusterOptions } from '../../support/cluster.ts'
+import { down, HealthWatch } from '../../support/health-watch.ts'
 import { runKafkaTool } from '../../support/kafka-tools.ts'
 import { run, runOk, type RunResult } from '../../support/run.ts'
 import { repository } from '../../support/sources.ts'
@@ -31,10 +32,13 @@ export interface SiteOptions extends Pick<TestClusterOptions, 'commandOf' | 'pre
 export class Site {
   readonly cluster: TestCluster
   readonly client: Client
+  readonly health: HealthWatch
   readonly #edits: Map<number, Settings>
 
-  private constructor(cluster: TestCluster, edits: Map<number, Settings>) {
+  private constructor(cluster: TestCluster, edits: Map<number, Settings>, hasConsole: boolean) {
     this.cluster = cluster
+    // The groups of these tests commit arbitrary offsets and never consume.
+    this.health = new HealthWatch(cluster, { hasConsole, expected: ['group-behind', 'offsets-beyond-end'] })
     this.client = new Client(cluster.layout.brokers.map(({ kafkaPort }) => kafkaPort))
     this.#edits = edits
   }
@@ -42,7 +46,11 @@ export class Site {
   static async start(options: SiteOptions = {}): Promise<Site> {
     const edits = new Map<number, Settings>()
     const settings = (broker: LocalBrokerLayout) => ({ ...options.settings?.(broker), ...edits.get(broker.id) })
-    return new Site(await startTestCluster({ ...options, brokers: 4, later: [4], settings }), edits)
+    return new Site(
+      await startTestCluster({ ...options, brokers: 4, later: [4], settings }),
+      edits,
+      options.commandOf === undefined
+    )
   }
 
   broker(id: number): LocalBrokerLayout {
@@ -95,6 +103,12 @@ export class Site {
 
   async kill(...ids: number[]): Promise<void> {
     await Promise.all(ids.map((id) => killBroker(this.cluster, id)))
+  }
+
+  /** Like `kill`, but also checks that the health engine names the brokers. */
+  async killAndDiagnose(...ids: number[]): Promise<void> {
+    await this.kill(...ids)
+    await this.health.expectNamed(down(...ids))
   }
 
   /** Restarts the brokers one at a time, and waits for the cluster to become healthy after each restart. */

@@ -1,0 +1,44 @@
+import { once } from 'node:events'
+import { connect, createServer, type Socket } from 'node:net'
+import { freePorts } from './ports.ts'
+
+/** A TCP proxy on loopback, which stands in for a host name or a firewall. */
+export interface Gateway {
+  readonly port: number
+  /** Closes all connections, and passes new ones to `port`. Without a port, new connections are closed at once. */
+  switchTo(port: number | undefined): void
+  close(): void
+}
+
+export async function startGateway(): Promise<Gateway> {
+  const [port] = (await freePorts(1)) as [number]
+  const sockets = new Set<Socket>()
+  let target: number | undefined
+  const join = (from: Socket, to: Socket): void => {
+    sockets.add(from.setNoDelay())
+    from.on('error', () => {}).pipe(to)
+    from.on('close', () => {
+      sockets.delete(from)
+      to.destroy()
+    })
+  }
+  const server = createServer((client) => {
+    if (target === undefined) return void client.destroy()
+    const broker = connect(target, '127.0.0.1')
+    join(client, broker)
+    join(broker, client)
+  })
+  await once(server.listen(port, '127.0.0.1'), 'listening')
+  const switchTo = (next: number | undefined): void => {
+    target = next
+    for (const socket of sockets) socket.destroy()
+  }
+  return {
+    port,
+    switchTo,
+    close() {
+      switchTo(undefined)
+      server.close()
+    }
+  }
+}
