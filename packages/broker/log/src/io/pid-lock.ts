@@ -54,16 +54,17 @@ async function removeStale(path: string, holder: string): Promise<void> {
 
 /** Returns the pid. Because pids are reused, the process start time is added if the OS reports it. */
 async function describeProcess(pid: number): Promise<string> {
-  return `${pid}\n${await startTime(pid)}\n`
+  return `${pid}\n${(await statusOf(pid)).startTime}\n`
 }
 
-async function startTime(pid: number): Promise<string> {
-  try {
-    const stat = await fs.readFile(`/proc/${pid}/stat`, 'utf8')
-    return stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19] ?? ''
-  } catch {
-    return ''
-  }
+/** Reads `/proc/PID/stat`, which only Linux has. */
+async function statusOf(pid: number): Promise<{ readonly hasExited: boolean; readonly startTime: string }> {
+  const stat = await fs.readFile(`/proc/${pid}/stat`, 'utf8').catch(() => '')
+  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
+  const [state, threads, startTime = ''] = [fields[0], fields[17], fields[19]]
+  // A process stays a zombie until its parent waits for it, which PID 1 of a container may never do. Its main thread
+  // becomes a zombie first, while other threads may still be finishing a write.
+  return { hasExited: state === 'Z' && threads === '1', startTime }
 }
 
 async function isAlive(holder: string): Promise<boolean> {
@@ -74,7 +75,7 @@ async function isAlive(holder: string): Promise<boolean> {
   } catch (error) {
     if (errorCode(error) === 'ESRCH') return false
   }
-  return holder === (await describeProcess(pid))
+  return !(await statusOf(pid)).hasExited && holder === (await describeProcess(pid))
 }
 
 /** `holder` is a description such as "process 7 on host a1b2c3". */

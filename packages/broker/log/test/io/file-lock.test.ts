@@ -4,6 +4,7 @@ import { mkdir, mkdtemp, readdir, rm, utimes } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
+import { killToZombie, onLinux, startWithoutReaper } from '../../../../../test/support/zombies.ts'
 
 let directory = ''
 const stops: (() => Promise<void>)[] = []
@@ -56,6 +57,17 @@ test('the lock excludes other processes even without the pid file, and even if o
 test('if links are not supported, the lock reports that it is weak, but it still excludes other processes by pid', async () => {
   expect((await lockWithout('symlink', 'link')).result).toBe('weak')
   expect((await lockWithout('symlink', 'link')).result).toContain('is in use by process')
+})
+
+onLinux('a killed holder does not keep the lock while it is a zombie', async () => {
+  const program = `import(${JSON.stringify(compiled)})
+    .then(({ nodeDirectoryLocks }) => nodeDirectoryLocks.acquire(process.argv[1]))
+    .then(() => console.log(process.pid))
+    setTimeout(() => {}, 60_000)`
+  const holder = await startWithoutReaper(['-e', program, directory])
+  stops.push(holder.stop)
+  await killToZombie(Number(holder.firstLine))
+  expect((await lockWithout()).result).toBe('taken')
 })
 
 test('a lock directory that a killed process left behind is removed', async () => {

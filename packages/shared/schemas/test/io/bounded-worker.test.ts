@@ -1,4 +1,6 @@
 import { afterEach, describe, expect, test } from '@jest/globals'
+import { until } from '../../../../../test/support/until.ts'
+import { hasExited, killToZombie, onLinux, startWithoutReaper } from '../../../../../test/support/zombies.ts'
 import { BoundedWorker, type WorkerLimits } from '../../src/io/bounded-worker.ts'
 import { faultOf, valueOf } from '../support.ts'
 
@@ -42,6 +44,27 @@ describe('a bounded worker', () => {
     await new Promise(setImmediate)
     await worker.close()
     expect((await Promise.all(others)).map((outcome) => faultOf(outcome).kind)).toEqual(['busy', 'busy'])
+  })
+
+  onLinux('exits during an endless task when the broker has been killed, even if the broker is a zombie', async () => {
+    const [compiled, entry] = ['../../dist/io/bounded-worker.js', 'unruly-worker.mjs'].map((path) =>
+      JSON.stringify(new URL(path, import.meta.url))
+    )
+    const program = `import(${compiled}).then(async ({ BoundedWorker }) => {
+      const worker = new BoundedWorker(new URL(${entry}), ${JSON.stringify(generous)})
+      const { value } = await worker.ask('id')
+      worker.ask('block')
+      setTimeout(() => console.log(process.pid, value), 100)
+    })`
+    const broker = await startWithoutReaper(['-e', program])
+    const [brokerPid, workerPid] = broker.firstLine.split(' ').map(Number)
+    try {
+      expect(await hasExited(workerPid!)).toBe(false)
+      await killToZombie(brokerPid!)
+      await until('the worker exits', () => hasExited(workerPid!))
+    } finally {
+      await broker.stop()
+    }
   })
 
   test('reports a worker error rather than a task error if the worker cannot start', async () => {
