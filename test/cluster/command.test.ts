@@ -1,16 +1,17 @@
 // Tests the error messages and exit codes of the `gregor` command.
-import { mkdtemp, rm } from 'node:fs/promises'
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { type Server, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals'
 import { type TestCluster, startTestCluster } from '../support/cluster.ts'
 import { loneNode, writeProperties } from '../support/lone-node.ts'
-import { freePorts } from '../support/ports.ts'
+import { freePortRange, freePorts } from '../support/ports.ts'
 import { run } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
 
-const gregor = (...args: string[]) => run(join(repository, 'node_modules/.bin/gregor'), args, { timeoutMs: 20_000 })
+const program = join(repository, 'node_modules/.bin/gregor')
+const gregor = (...args: string[]) => run(program, args, { timeoutMs: 20_000 })
 
 let directory: string
 beforeAll(async () => {
@@ -85,4 +86,17 @@ describe('gregor dev', () => {
     expect(stdout).toContain(`Port ${port} of broker 1, for Kafka clients, is in use by another process.`)
     expect(stdout).toContain('GREGOR_PORT or --port')
   })
+
+  test('stops the other brokers and exits if one broker cannot start', async () => {
+    const data = join(directory, 'broken')
+    await mkdir(join(data, 'broker-2'), { recursive: true })
+    await writeFile(join(data, 'broker-2', 'log'), 'a file in place of the log directory')
+    const ports = []
+    for (const flag of ['--port', '--rpc-port', '--admin-port']) ports.push(flag, String(await freePortRange(3)))
+    const { code, stdout } = await run(program, ['dev', '--data', data, ...ports], { timeoutMs: 100_000 })
+    expect(stdout).toContain('The cluster did not start: broker 2 exited during startup.')
+    expect(code).toBe(1)
+    const pids = await Promise.all([1, 2, 3].map((id) => readFile(join(data, `broker-${id}`, 'pid'), 'utf8')))
+    for (const pid of pids) expect(() => process.kill(Number(pid), 0)).toThrow('ESRCH')
+  }, 120_000)
 })

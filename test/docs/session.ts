@@ -84,8 +84,10 @@ export async function openSession({ keepsPorts = false } = {}): Promise<Session>
       for (const stream of [child.stdout, child.stderr]) {
         stream.setEncoding('utf8').on('data', (chunk: string) => (printed += chunk))
       }
-      await until(`"${block}" prints "${text}"`, () => printed.includes(text) || child.exitCode !== null, startMs)
-      if (!printed.includes(text)) throw new Error(`"${block}" ended with ${child.exitCode}:\n${printed}`)
+      const ending = () => child.exitCode ?? child.signalCode
+      await until(text, () => printed.includes(text) || ending() !== null, startMs).catch(() => {})
+      if (printed.includes(text)) return
+      throw new Error(`"${block}" did not print "${text}" (exit status: ${ending() ?? 'still running'}):\n${printed}`)
     },
     async close() {
       for (const child of open.toReversed()) await interrupt(child)

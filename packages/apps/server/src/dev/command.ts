@@ -36,7 +36,8 @@ export async function runDevCluster(options: DevOptions, print: (line: string) =
 
   const paint = (id: number, text: string) =>
     isatty(1) ? `\u001B[${colours[id % colours.length]}m${text}\u001B[0m` : text
-  const stopping = stopSignal()
+  const stopper = abortedBySignals()
+  const stopping = stopper.signal
   const startedMs = performance.now()
   const report = (id: number, line: string): void => print(`${paint(id, `broker ${id} |`)} ${line}`)
   const printLog = async (id: number, line: string): Promise<void> => {
@@ -65,6 +66,8 @@ export async function runDevCluster(options: DevOptions, print: (line: string) =
     for (const line of banner(layout, Math.round(performance.now() - startedMs))) print(line)
     if (!stopping.aborted) await once(stopping, 'abort')
   }
+  // After a failed start, the brokers would otherwise be restarted as soon as they have stopped.
+  stopper.abort()
   print('Stopping the brokers …')
   await cluster.stop(30_000)
   print(`Stopped. The data stays in ${shorten(layout.folder)}.`)
@@ -134,11 +137,11 @@ function binDirectory(): string {
   return join(dirname(process.env['npm_package_json'] ?? resolve('package.json')), 'node_modules', '.bin')
 }
 
-/** The first SIGINT or SIGTERM aborts the returned signal. A second one terminates the process. */
-function stopSignal(): AbortSignal {
+/** The first SIGINT or SIGTERM aborts the returned controller. A second one terminates the process. */
+function abortedBySignals(): AbortController {
   const controller = new AbortController()
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => controller.abort())
-  return controller.signal
+  return controller
 }
 
 const RESTART_DELAY_MS = 3000
