@@ -86,11 +86,28 @@ interface Acknowledged {
   readonly offset: number
 }
 
-/** Sends pipelined requests until the broker has acknowledged all of them. Returns the acknowledgements. */
-async function produce(leader: number, number: number): Promise<Acknowledged[]> {
-  const client = await dial(leader)
-  const partition = number % partitions
+interface Producer {
+  readonly client: RawClient
+  readonly partition: number
+  readonly batches: readonly { readonly key: string; readonly records: Buffer }[]
+}
+
+/** Builds all batches in advance. On a busy machine, the test would otherwise send more slowly than the broker reads. */
+async function prepareProducer(leader: number, number: number): Promise<Producer> {
   const value = Buffer.alloc(recordBytes, number)
+  const batches = Array.from({ length: requestsEach }, (_, round) => {
+    const key = `${number}-${round}`
+    const record = { key: Buffer.from(key), value, timestamp: 1_700_000_000_000 }
+    return { key, records: buildRecordBatch({ records: [record] }) }
+  })
+  return { client: await dial(leader), partition: number % partitions, batches }
+}
+
+const prepareProducers = (leader: number, first: number, count: number): Promise<Producer[]> =>
+  Promise.all(Array.from({ length: count }, (_, index) => prepareProducer(leader, first + index)))
+
+/** Sends pipelined requests until the broker has acknowledged all of them. Returns the acknowledgements. */
+async function produce({ client, partition, batches }: Producer): Promise<Acknowledged[]> {
   const trySend = async (records: Buffer) => {
     const response = await client.request(ProduceApi, 11, {
       transactionalId: null,
@@ -101,8 +118,7 @@ async function produce(leader: number, number: number): Promise<Acknowledged[]> 
     return response.responses[0]!.partitionResponses[0]!
   }
   const send = async (round: number): Promise<Acknowledged> => {
-    const key = `${number}-${round}`
-    const records = buildRecordBatch({ records: [{ key: Buffer.from(key), value, timestamp: 1_700_000_000_000 }] })
+    const { key, records } = batches[round]!
     for (;;) {
       const { errorCode, baseOffset } = await trySend(records)
       if (errorCode === ErrorCode.NONE) return { key, partition, offset: baseOffset }
@@ -197,13 +213,14 @@ test('memory stays bounded, small requests are served, and no acknowledged recor
   const stopped = (await activeController(cluster.layout)) === 3 ? 2 : 3
   const leader = 1
   await createTopic([leader, 2, 3])
-  const early = await Promise.all(Array.from({ length: 8 }, (_, number) => produce(leader, number)))
+  const early = await Promise.all((await prepareProducers(leader, 0, 8)).map(produce))
+  const flood = await prepareProducers(leader, 100, producers)
   await Promise.all(Array.from({ length: slowConsumers }, (_, number) => neverRead(leader, number % partitions)))
   await until('consumers wait for memory', async () => (await waitsFor('answers', leader)) > 0)
 
   const beats = new Beats(await dial(leader))
   cluster.process(stopped).signal('SIGSTOP')
-  const late = await Promise.all(Array.from({ length: producers }, (_, number) => produce(leader, 100 + number)))
+  const late = await Promise.all(flood.map(produce))
   expect(await waitsFor('requests', leader)).toBeGreaterThan(0)
 
   const acknowledged = [...early, ...late].flat()
