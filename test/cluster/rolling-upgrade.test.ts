@@ -8,7 +8,7 @@ import { UpdateFeaturesApi } from '@gregor/protocol/messages/update-features'
 import { afterEach, expect, test } from '@jest/globals'
 import { activeController, startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { hasRelease, releaseCommand } from '../support/releases.ts'
-import { inSyncReplicas, kafkaClient, withAdmin } from '../support/kafka.ts'
+import { fetchOffsets, inSyncReplicas, kafkaClient, withAdmin } from '../support/kafka.ts'
 import { type Load, startLoad } from '../support/load.ts'
 import { rawClient } from '../support/raw-client.ts'
 import { readAll } from '../support/reader.ts'
@@ -108,7 +108,7 @@ upgrading(
     expect(load.failures).toEqual([])
     const found = await readAll(cluster.layout, topic, { partitions })
     expect(found.map(({ value }) => value ?? '').toSorted()).toEqual([...load.acknowledged.keys()].toSorted())
-    const offsets = await withAdmin(kafka, (admin) => admin.fetchOffsets({ groupId: group, topics: [topic] }))
+    const offsets = await withAdmin(kafka, (admin) => fetchOffsets(admin, group, [topic]))
     expect(offsets[0]!.partitions.find(({ partition }) => partition === 0)!.offset).toBe('7')
   },
   400_000
@@ -130,7 +130,7 @@ upgrading(
     const run = async (command: string | undefined): Promise<void> => {
       await restart(1, command)
       await cluster.ready(60_000)
-      const offsets = await withAdmin(kafka, (admin) => admin.fetchOffsets({ groupId: group, topics: [topic] }))
+      const offsets = await withAdmin(kafka, (admin) => fetchOffsets(admin, group, [topic]))
       expect(offsets[0]!.partitions[0]!.offset).toBe('7')
     }
 

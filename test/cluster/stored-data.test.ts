@@ -12,7 +12,7 @@ import { afterEach, beforeAll, expect, test } from '@jest/globals'
 import kafkajs, { type Kafka, type Message } from 'kafkajs'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { type Release, releaseCommand } from '../support/releases.ts'
-import { kafkaClient, withAdmin } from '../support/kafka.ts'
+import { fetchOffsets, kafkaClient, withAdmin } from '../support/kafka.ts'
 import { rawClient } from '../support/raw-client.ts'
 import { readAll } from '../support/reader.ts'
 import { runOk } from '../support/run.ts'
@@ -140,7 +140,7 @@ async function check(running: TestCluster): Promise<void> {
   expect(await valuesOf('codecs')).toEqual(codecs.flatMap(([name]) => numbers(name, 5)))
   expect((await valuesOf('compacted')).at(-1)).toBe('last')
   await withAdmin(kafka, async (admin) => {
-    const offsets = await admin.fetchOffsets({ groupId: group, topics: ['plain', 'paid'] })
+    const offsets = await fetchOffsets(admin, group, ['plain', 'paid'])
     const committed = offsets.map(({ topic, partitions }) => [topic, partitions.map(({ offset }) => offset)])
     expect(Object.fromEntries(committed)).toEqual({ plain: ['-1', '5'], paid: ['3'] })
     const resources = [{ type: kafkajs.ConfigResourceTypes.TOPIC, name: 'compacted' }]

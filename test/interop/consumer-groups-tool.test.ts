@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { type TestCluster, startTestCluster } from '../support/cluster.ts'
 import { compileJava, startJava } from '../support/java.ts'
-import { kafkaClient, withAdmin } from '../support/kafka.ts'
+import { fetchOffsets, kafkaClient, withAdmin } from '../support/kafka.ts'
 import { runKafkaTool } from '../support/kafka-tools.ts'
 import type { Program } from '../support/program.ts'
 import { until } from '../support/until.ts'
@@ -83,7 +83,7 @@ const all = (offset: number): string[] =>
 async function storedOffsets(): Promise<string[]> {
   const topics = ['orders']
   const found = await withAdmin(kafkaClient(cluster.bootstrap), (admin) =>
-    Promise.all(protocols.map((groupId) => admin.fetchOffsets({ groupId, topics })))
+    Promise.all(protocols.map((groupId) => fetchOffsets(admin, groupId, topics)))
   )
   return found.flatMap((group, index) =>
     group[0]!.partitions

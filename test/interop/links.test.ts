@@ -12,7 +12,7 @@ import { type Gateway, startGateway } from '../support/gateway.ts'
 import { startJava } from '../support/java.ts'
 import { type KafkaBroker, startKafkaBroker } from '../support/kafka-broker.ts'
 import { runKafkaTool } from '../support/kafka-tools.ts'
-import { kafkaClient, withAdmin } from '../support/kafka.ts'
+import { fetchOffsets, kafkaClient, withAdmin } from '../support/kafka.ts'
 import { buildLeftRunning, libraries, linesOf, recordsIn, rereadAfterCommit } from '../support/left-running.ts'
 import { freePorts } from '../support/ports.ts'
 import type { Program } from '../support/program.ts'
@@ -152,7 +152,7 @@ const sendToGregor = ({ bootstrap }: Route): void => bootstrap.switchTo(gregor.l
 /** Each group is named after its topic. */
 const offsetsAt = (bootstrap: string, groups: readonly string[]): Promise<string> =>
   withAdmin(kafkaClient(bootstrap), async (admin) => {
-    const found = await Promise.all(groups.map((groupId) => admin.fetchOffsets({ groupId, topics: [groupId] })))
+    const found = await Promise.all(groups.map((groupId) => fetchOffsets(admin, groupId, [groupId])))
     const partitions = found
       .flat()
       .flatMap(({ topic, partitions: all }) => all.map((one) => `${topic} ${one.partition} ${one.offset}`))

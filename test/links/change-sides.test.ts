@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, jest, test } from '@jest/globals'
 import type { LinkResults, LinkStatus, Refusal } from '@gregor/link'
 import { callOperation } from '../support/admin-api.ts'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { kafkaClient, withAdmin } from '../support/kafka.ts'
+import { fetchOffsets, kafkaClient, withAdmin } from '../support/kafka.ts'
 import { run } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
@@ -80,7 +80,7 @@ const read = async (cluster: TestCluster, topic: string): Promise<string[]> =>
 
 const offsetOf = (cluster: TestCluster, groupId: string): Promise<string> =>
   withAdmin(kafkaClient(cluster.bootstrap), async (admin) => {
-    const [orders] = await admin.fetchOffsets({ groupId, topics: ['orders'] })
+    const [orders] = await fetchOffsets(admin, groupId, ['orders'])
     return orders!.partitions.find(({ partition }) => partition === 0)!.offset
   })
 

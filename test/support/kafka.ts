@@ -1,4 +1,5 @@
 import kafkajs, { type Admin, type Kafka, type RetryOptions } from 'kafkajs'
+import { until } from './until.ts'
 
 const patientRetries: RetryOptions = { retries: 40, initialRetryTime: 50, maxRetryTime: 500 }
 
@@ -22,6 +23,16 @@ export async function withAdmin<Value>(kafka: Kafka, use: (admin: Admin) => Prom
   } finally {
     await admin.disconnect()
   }
+}
+
+/** Returns a group's committed offsets. kafkajs does not retry this request if the coordinator is moving or loading. */
+export function fetchOffsets(admin: Admin, groupId: string, topics: string[]): ReturnType<Admin['fetchOffsets']> {
+  const attempt = () =>
+    admin.fetchOffsets({ groupId, topics }).catch((error: unknown) => {
+      if (error instanceof kafkajs.KafkaJSError && error.retriable) return undefined
+      throw error
+    })
+  return until(`the coordinator of ${groupId} returns its offsets`, attempt, 60_000)
 }
 
 /** The in-sync replicas of every partition of a topic. */

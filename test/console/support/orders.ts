@@ -4,7 +4,7 @@ import { ConsumerGroupHeartbeatApi } from '@gregor/protocol/messages/consumer-gr
 import { FindCoordinatorApi } from '@gregor/protocol/messages/find-coordinator'
 import { OffsetCommitApi } from '@gregor/protocol/messages/offset-commit'
 import type { LocalCluster } from '@gregor/server'
-import { kafkaClient, withAdmin } from '../../support/kafka.ts'
+import { fetchOffsets, kafkaClient, withAdmin } from '../../support/kafka.ts'
 import { type RawClient, rawClient } from '../../support/raw-client.ts'
 import { until } from '../../support/until.ts'
 
@@ -72,7 +72,7 @@ export class Orders {
   /** Returns the committed offsets as a Kafka client sees them. -1 means that no offset is committed. */
   async offsets(groupId: string): Promise<number[]> {
     const [topic] = await withAdmin(kafkaClient(this.#cluster.bootstrap), (admin) =>
-      admin.fetchOffsets({ groupId, topics: ['orders'] })
+      fetchOffsets(admin, groupId, ['orders'])
     )
     return topic!.partitions.toSorted((a, b) => a.partition - b.partition).map(({ offset }) => Number(offset))
   }
