@@ -310,6 +310,30 @@ describe('a source that has lost records', () => {
   })
 })
 
+describe('a source that was restored from a backup', () => {
+  /** The source starts the same epoch after the restore as it did after the backup. */
+  async function restored(written: readonly string[], options?: Options): Promise<CopyingBroker> {
+    const broker = await copied(['a'], options)
+    broker.theirs.elect(1)
+    broker.theirs.write(['b', 'c'])
+    await broker.caughtUp()
+    broker.source.isDown = true
+    await broker.time.pass(1000)
+    broker.theirs.truncate(1)
+    broker.theirs.elect(1)
+    broker.theirs.timestamp++
+    broker.theirs.write(written)
+    broker.source.isDown = false
+    await broker.time.pass(8000)
+    return broker
+  }
+
+  test.each([[[]], [['X']], [['X', 'Y', 'Z']]])('stops the mirror, which keeps its records (%j)', async (written) => {
+    const broker = await restored(written)
+    expect([broker.own.values, broker.mirror.problem?.code]).toEqual([['a', 'b', 'c'], 'source-log-differs'])
+  })
+})
+
 describe('a re-created topic', () => {
   test.each([0, 1, 2, 5])(
     'is recognized without topic ids when it has %i records, and the mirror is kept',

@@ -5,6 +5,8 @@ export class BatchLog {
   batches: Buffer[] = []
   start = 0
   end = 0
+  /** The timestamp of the next records. */
+  timestamp = 1
   /** Each leader epoch with its start offset. */
   epochs: [number, number][] = []
 
@@ -25,7 +27,7 @@ export class BatchLog {
   write(values: readonly string[], options: Omit<NewBatch, 'records'> = {}): void {
     const leaderEpoch = this.epochs.at(-1)?.[0] ?? -1
     for (const value of values) {
-      const records = [{ key: null, value: Buffer.from(value), timestamp: 1 }]
+      const records = [{ key: null, value: Buffer.from(value), timestamp: this.timestamp }]
       this.add(buildRecordBatch({ baseOffset: this.end, leaderEpoch, records, ...options }))
     }
   }

@@ -26,6 +26,9 @@ export function verdictOf(comparison: Comparison): Verdict {
   const { logEndOffset, lastEpoch, sourceEpoch, commonEnd, match, hasSourceId } = comparison
   if (match === 'different' || (sourceEpoch >= 0 && sourceEpoch < lastEpoch)) return 'other-log'
   if (commonEnd >= logEndOffset) return 'equal'
+  // An election starts a new epoch, so a source that has lost records of its current one was restored from a backup.
+  // Its next records would have the offsets and the epoch of the cut ones, and tiered storage would confuse the two.
+  if (sourceEpoch >= 0 && sourceEpoch === lastEpoch) return 'other-log'
   // Without topic ids, a re-created topic also looks truncated. Only a common batch proves that it is the same topic.
   return hasSourceId || match === 'same' ? 'diverged' : 'other-log'
 }
