@@ -5,7 +5,14 @@ import { vanishedProblem } from '../state/vanished-topics.ts'
 import { failWithCode } from './apply-fetched.ts'
 import { compactionOf } from './compaction.ts'
 import type { CopyContext } from './copy-context.ts'
-import { batchAt, type BatchIdentity, type BatchMatch, compareBatches, isOldFormat } from './core/batches.ts'
+import {
+  batchAt,
+  type BatchIdentity,
+  type BatchMatch,
+  compareBatches,
+  compareCompacted,
+  isOldFormat
+} from './core/batches.ts'
 import { takeoverLimit, verdictOf } from './core/verdict.ts'
 import type { MirrorPartition, SourceLeader } from './mirror-partition.ts'
 import { readOwnLog } from './own-log.ts'
@@ -19,6 +26,8 @@ interface Check extends Queried {
   readonly log: MirrorLog
   /** Becomes false once the partition has failed, which ends its part in the comparison. */
   readonly isCurrent: () => boolean
+  /** True for a compacted topic that its id identifies. Only clear evidence then counts as another log. */
+  readonly isLenient: boolean
   sourceStart: number
   epochStart: number
   commonEnd: number
@@ -41,7 +50,8 @@ export async function verifyPartitions(
       log.logEndOffset,
       takeoverLimit(mirror.mirror.takeoverPoints?.[partition], log.lastEpoch)
     )
-    const known = { sourceStart: 0, epochStart: 0, commonEnd, match: 'unknown' as const }
+    const isLenient = mirror.mirror.hasSourceId && compactionOf(context, log) !== undefined
+    const known = { isLenient, sourceStart: 0, epochStart: 0, commonEnd, match: 'unknown' as const }
     return [{ mirror, log, topic, partition, epoch: route.epoch, isCurrent: mirror.beginAttempt(), ...known }]
   })
   if (checks.length === 0) return
@@ -154,13 +164,15 @@ class LogComparison {
           check.match = 'different'
         else if (this.#resultOf(check, fetched) === undefined) return false
         else if (data.records === null || !(hasWholeBatch(data.records, 0) || isOldFormat(data.records))) return true
-        else check.match = compareBatches(own, batchAt(data.records, offset))
+        else check.match = (check.isLenient ? compareCompacted : compareBatches)(own, batchAt(data.records, offset))
         return false
       })
-      // The source's high watermark has not yet reached these batches.
-      if (left.length === open.length)
+      if (left.length === open.length) {
+        // The source's high watermark has not yet reached these batches, unless compaction has removed them.
         for (const { check } of stillCurrent(left))
-          failWithCode(this.#context, check.mirror, ErrorCode.OFFSET_NOT_AVAILABLE)
+          if (!check.isLenient) failWithCode(this.#context, check.mirror, ErrorCode.OFFSET_NOT_AVAILABLE)
+        return
+      }
       open = left
     }
   }
@@ -168,8 +180,6 @@ class LogComparison {
   async #lastCommonBatch(check: Check): Promise<BatchIdentity | undefined> {
     const { mirror, log, commonEnd, sourceStart } = check
     if (!check.isCurrent() || commonEnd <= Math.max(log.logStartOffset, sourceStart)) return undefined
-    // Brokers differ in how compaction rewrites a batch, and the topic id already identifies the topic.
-    if (mirror.mirror.hasSourceId && compactionOf(this.#context, log) !== undefined) return undefined
     const read = await readOwnLog(this.#context, mirror, commonEnd - 1, 1)
     if (read.ok) return batchAt(read.value, commonEnd - 1)
     if (check.isCurrent()) mirror.fail(read.error, { isTransient: true })

@@ -332,6 +332,11 @@ describe('a source that was restored from a backup', () => {
     const broker = await restored(written)
     expect([broker.own.values, broker.mirror.problem?.code]).toEqual([['a', 'b', 'c'], 'source-log-differs'])
   })
+
+  test('stops a compacted mirror too, although the source has grown beyond it', async () => {
+    const broker = await restored(['X', 'Y', 'Z'], { configs: { 'cleanup.policy': 'compact' } })
+    expect([broker.own.values, broker.mirror.problem?.code]).toEqual([['a', 'b', 'c'], 'source-log-differs'])
+  })
 })
 
 describe('a re-created topic', () => {
@@ -446,6 +451,13 @@ describe('retention and compaction', () => {
     broker.setLink({ state: 'running' })
     await broker.caughtUp()
     expect([broker.own.values, broker.incidents.map(({ code }) => code)]).toEqual([scenario.values, scenario.codes])
+  })
+
+  test('a compacted mirror continues if the source has removed the last batch that both had', async () => {
+    const broker = await copied(['a', 'b'], { configs: { 'cleanup.policy': 'compact' } })
+    broker.theirs.compactAway(1)
+    await broker.start().caughtUp()
+    expect(broker.report()).toMatchObject({ isVerified: true, problem: undefined })
   })
 
   test("a mirror that is compacted by this cluster's defaults is copied again too", async () => {

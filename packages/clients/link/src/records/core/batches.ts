@@ -11,6 +11,7 @@ import {
   leaderEpochOf,
   MAGIC_V2,
   magicOf,
+  maxTimestampOf,
   recordCountOf
 } from '@gregor/protocol'
 
@@ -58,6 +59,7 @@ export interface BatchIdentity {
   readonly baseOffset: number
   readonly lastOffset: number
   readonly sizeBytes: number
+  readonly maxTimestamp: number
   /** Undefined if compaction has rewritten the batch. */
   readonly crc: number | undefined
 }
@@ -68,7 +70,13 @@ export function batchAt(records: Buffer, offset: number): BatchIdentity | undefi
   const [baseOffset, lastOffset] = [baseOffsetOf(records), lastOffsetOf(records)]
   if (offset < baseOffset || offset > lastOffset) return undefined
   const isOriginal = hasAllRecords(records) && !hasDeleteHorizon(attributesOf(records))
-  return { baseOffset, lastOffset, sizeBytes: batchBytesOf(records), crc: isOriginal ? crcOf(records) : undefined }
+  return {
+    baseOffset,
+    lastOffset,
+    sizeBytes: batchBytesOf(records),
+    maxTimestamp: maxTimestampOf(records),
+    crc: isOriginal ? crcOf(records) : undefined
+  }
 }
 
 /** `unknown` means that one side no longer has the batch. */
@@ -79,4 +87,10 @@ export function compareBatches(own: BatchIdentity, source: BatchIdentity | undef
   if (source === undefined) return 'unknown'
   if (own.baseOffset !== source.baseOffset || own.lastOffset !== source.lastOffset) return 'different'
   return own.crc === undefined || source.crc === undefined || own.crc === source.crc ? 'same' : 'different'
+}
+
+/** Brokers differ in how compaction rewrites a batch, but one that still has all of its records keeps their timestamps. */
+export function compareCompacted(own: BatchIdentity, source: BatchIdentity | undefined): BatchMatch {
+  if (own.crc === undefined || source?.crc === undefined) return 'unknown'
+  return own.maxTimestamp === source.maxTimestamp ? 'same' : 'different'
 }
