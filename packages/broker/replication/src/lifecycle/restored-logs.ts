@@ -1,6 +1,7 @@
 import { LeaderEpoch, Offset } from '@gregor/base'
 import { encodeProducerSnapshot, isTiered, type PartitionLog } from '@gregor/log'
 import { type MetadataImage, originOf, type PartitionOrigin } from '@gregor/metadata'
+import { lastTermEpoch } from '../mirror/terms.ts'
 
 /**
  * Returns any work that must be done on the log before the replica becomes a leader or a follower. This applies to
@@ -10,7 +11,9 @@ import { type MetadataImage, originOf, type PartitionOrigin } from '@gregor/meta
 export function restartOf(image: MetadataImage, log: PartitionLog): (() => Promise<void>) | undefined {
   const origin = originOf(image, log.identity.topicId)
   const start = origin?.partitions[log.identity.partition]
-  if (origin === undefined || start === undefined || log.lastEpoch >= origin.epoch) return undefined
+  if (origin === undefined || start === undefined) return undefined
+  // A mirror's batches have the source's epochs, so only its terms show that it was written after the restore.
+  if (Math.max(log.lastEpoch, lastTermEpoch(log.mirror.history)) >= origin.epoch) return undefined
   const { endOffset } = start
   const hasOldTail = log.logEndOffset > endOffset && log.lastEpoch >= 0
   if (log.localStartOffset >= endOffset && !hasOldTail) return undefined

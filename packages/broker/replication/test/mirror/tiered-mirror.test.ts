@@ -1,0 +1,37 @@
+import { Offset } from '@gregor/base'
+import { originRecord } from '@gregor/metadata'
+import { expect, test } from '@jest/globals'
+import { copy, cut, moveMirror, promote, sourceBatch, startWithLink } from '../support/mirrors.ts'
+import { type SimCluster, topicId, valuesIn } from '../support/sim-cluster.ts'
+
+const endsOf = (cluster: SimCluster): number[] => [...cluster.nodes.keys()].map((id) => cluster.log(id).logEndOffset)
+
+/** Starts a mirror of a topic whose first four records were restored from the bucket. */
+async function startRestored(): Promise<SimCluster> {
+  const cluster = await startWithLink()
+  cluster.setSettings('orders', { 'remote.storage.enable': true })
+  const partitions = [{ startOffset: 0, endOffset: 4, epochs: [[3, 0] as const] }]
+  cluster.controller.commit([originRecord(topicId, { epoch: 1003, partitions })])
+  moveMirror(cluster, 'copying', { addedEpochs: 1200 })
+  await cluster.settle()
+  return cluster
+}
+
+test('a restored topic keeps the records that it has copied since, although their epochs are older', async () => {
+  const cluster = await startRestored()
+  await copy(cluster, sourceBatch(4, 3, 'a b'))
+  await cluster.kill(2)
+  await cluster.boot(2)
+  moveMirror(cluster, 'copying', { addedEpochs: 1 })
+  await cluster.settle()
+  expect(endsOf(cluster)).toEqual([6, 6, 6])
+  await promote(cluster, 6, 3)
+  const read = await cluster.log(1).read(Offset(4), { maxBytes: 1000, upTo: Offset(6), minOneBatch: true })
+  expect(valuesIn(read.records)).toEqual(['4:a', '5:b'])
+})
+
+test('a restored topic that is cut does not get the restored records back', async () => {
+  const cluster = await startRestored()
+  await cut(cluster, 2)
+  expect(endsOf(cluster)).toEqual([2, 2, 2])
+})
