@@ -1,6 +1,7 @@
 import { isTiered, type LogManager, type PartitionLog } from '@gregor/log'
-import { originOf } from '@gregor/metadata'
+import { originOf, type PartitionOrigin } from '@gregor/metadata'
 import type { ReplicationContext } from '../context.ts'
+import { lastTermEpoch } from '../mirror/terms.ts'
 import type { Partition } from '../partition.ts'
 import { restartAt } from './restored-logs.ts'
 
@@ -81,7 +82,7 @@ export class EmptyLeaders {
     const options = { leaderEpoch, isRequired: !this.#looksIntact(partition, log), signal: lookup.canceled.signal }
     void context.tierRemainsOf!(log, options).then((remains) => {
       if (lookup.canceled.signal.aborted) return
-      const hasMore = remains !== undefined && remains.endOffset > log.logEndOffset
+      const hasMore = remains !== undefined && remains.endOffset > log.logEndOffset && !wereCut(remains, log)
       lookup.next = hasMore ? restartAt(log, remains) : 'lead'
       if (hasMore) {
         context.logger.warn(
@@ -111,4 +112,14 @@ export class EmptyLeaders {
     const hasExpired = logEndOffset > (originOf(context.image, topicId)?.partitions[index]?.endOffset ?? 0)
     return isCleanElection || hasExpired || metadata.replicas.length === 1
   }
+}
+
+/** A link that cuts a mirror leaves the removed records in the bucket. They must not come back as lost ones. */
+function wereCut({ epochs }: PartitionOrigin, { logEndOffset, mirror: { history } }: PartitionLog): boolean {
+  const { terms, isCopying, cut, promotions } = history
+  // Records that were written after a promotion have at least the epoch of the leader that completed it.
+  if (!isCopying)
+    return promotions.at(-1)?.offset === logEndOffset && (epochs.at(-1)?.[0] ?? -1) < lastTermEpoch(history)
+  // After a cut, the log may have moved on to the source's log start offset, which starts another term.
+  return cut?.endOffset === logEndOffset || (logEndOffset > 0 && terms.at(-1)?.startOffset === logEndOffset)
 }

@@ -1,7 +1,17 @@
 import { Offset } from '@gregor/base'
 import { originRecord } from '@gregor/metadata'
 import { expect, test } from '@jest/globals'
-import { copy, cut, moveMirror, promote, sourceBatch, startWithLink } from '../support/mirrors.ts'
+import {
+  copy,
+  cut,
+  finish,
+  mirrorLogOf,
+  moveMirror,
+  promote,
+  sourceBatch,
+  startMirror,
+  startWithLink
+} from '../support/mirrors.ts'
 import { type SimCluster, topicId, valuesIn } from '../support/sim-cluster.ts'
 
 const endsOf = (cluster: SimCluster): number[] => [...cluster.nodes.keys()].map((id) => cluster.log(id).logEndOffset)
@@ -34,4 +44,22 @@ test('a restored topic that is cut does not get the restored records back', asyn
   const cluster = await startRestored()
   await cut(cluster, 2)
   expect(endsOf(cluster)).toEqual([2, 2, 2])
+})
+
+test.each([
+  { start: 0, isPromoted: false, bucketEpoch: 3, end: 0 },
+  { start: 2, isPromoted: false, bucketEpoch: 3, end: 2 },
+  { start: 0, isPromoted: true, bucketEpoch: 3, end: 0 },
+  { start: 0, isPromoted: true, bucketEpoch: 1101, end: 4 }
+])('an emptied mirror continues after the objects in the bucket only if they were not cut: %j', async (scenario) => {
+  const cluster = await startMirror({ brokers: 1 })
+  cluster.setSettings('orders', { 'remote.storage.enable': true })
+  await copy(cluster, sourceBatch(0, 3, 'a b c d'))
+  await cut(cluster, 0)
+  await finish(cluster, mirrorLogOf(cluster).setLogStart(Offset(scenario.start)))
+  if (scenario.isPromoted) await promote(cluster, 0, -1)
+  cluster.tierRemainsOf = async () => ({ startOffset: 0, endOffset: 4, epochs: [[scenario.bucketEpoch, 0]] })
+  await cluster.kill(1)
+  await cluster.boot(1)
+  expect([cluster.image.leader, ...endsOf(cluster)]).toEqual([1, scenario.end])
 })

@@ -90,6 +90,8 @@ export class SimCluster implements NodeWorld {
   readonly #failingDirs = new Map<number, readonly string[]>()
   readonly logDirs: readonly string[]
   readonly prepareBatch: PrepareBatch
+  /** What the bucket has, for brokers that are started later. */
+  tierRemainsOf: NodeWorld['tierRemainsOf']
   delivered = 0
   /**
    * The number of requests that the controller has responded to. The next field indicates whether the controller is

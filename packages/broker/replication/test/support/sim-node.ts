@@ -28,7 +28,8 @@ import {
   type FollowStream,
   type PrepareBatch,
   type ReplicationConfig,
-  type ReplicationLimits
+  type ReplicationLimits,
+  type TierRemainsOf
 } from '../../src/index.ts'
 import type { SimScheduler, SimTime } from './sim-time.ts'
 
@@ -56,6 +57,7 @@ export interface NodeWorld {
   /** Called before each file operation. The returned promise can delay the operation. */
   onFileOperation(node: SimNode, operation: FileOperation): Promise<void> | undefined
   readonly logDirs: readonly string[]
+  readonly tierRemainsOf?: TierRemainsOf | undefined
 }
 
 /** One broker process. It runs replication with the real log on a simulated disk. */
@@ -115,6 +117,7 @@ export class SimNode {
       image: this.store,
       logs: this.#logs,
       topicSettings: (topic) => this.#world.settings(topic),
+      tierRemainsOf: this.#world.tierRemainsOf,
       detector: new FailureDetector(),
       isrAuthority: { alterPartition: (changes) => this.#world.alterPartition(this, changes) },
       controller: { silentSinceMs: () => undefined, probe: () => {} },
