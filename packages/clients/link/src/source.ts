@@ -128,7 +128,7 @@ function diagnose(error: unknown, { name, client }: Pick<Link, 'name' | 'client'
   if (error instanceof OtherClusterError)
     return [
       error instanceof ThisClusterError ? 'source-is-this-cluster' : 'source-other-cluster',
-      `Point the link's addresses at the original source again. If that cluster is gone, run \`gregor link failover ${name}\`.`
+      `Point the link's addresses at the original source again. If that cluster is gone, run \`gregor link failover ${name}\`. To reverse towards a cluster that replaces it, first run \`gregor link delete ${name}\`.`
     ]
   if (error instanceof BrokerTooOldError || error.code === ErrorCode.UNSUPPORTED_VERSION)
     return ['source-too-old', 'Upgrade the source to Kafka 2.3 or later, or copy its topics with MirrorMaker.']

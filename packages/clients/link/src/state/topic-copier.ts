@@ -1,7 +1,7 @@
 import { TopicId, ZERO_TOPIC_ID } from '@gregor/base'
 import { KafkaError, responseText } from '@gregor/client'
 import { ConfigResourceType } from '@gregor/config'
-import { isCopiedConfig, isReadOnly, type Link, mirrorOf, type TopicImage } from '@gregor/metadata'
+import { isCopiedConfig, isReadOnly, leftoverOf, type Link, mirrorOf, type TopicImage } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { DescribeConfigsApi, type DescribeConfigsResult } from '@gregor/protocol/messages/describe-configs'
 import type { MetadataResponseTopic } from '@gregor/protocol/messages/metadata'
@@ -120,7 +120,7 @@ export class TopicCopier implements Task {
           ? `To copy it with this link instead, pause link ${mirror.link}, run \`gregor link failover ${mirror.link} ${name}\`, and delete the topic here.`
           : isOwn
             ? MAKE_ROOM
-            : 'Both topics have the same origin. Run `gregor link reverse` to make the topic here a mirror.'
+            : 'Both topics have the same origin. If the source took the topic over from this cluster, run `gregor link reverse`. Otherwise, save the records that you need, and delete the topic here.'
       })
     }
     return problems
@@ -148,6 +148,7 @@ export class TopicCopier implements Task {
             ...localProblem(`copy topic ${topic.name}`, error),
             ...(error instanceof KafkaError &&
               error.code === ErrorCode.INVALID_TOPIC_EXCEPTION && { nextStep: MAKE_ROOM }),
+            ...(this.#isInBucket(topic) && stillInBucket(topic.name)),
             isRejection: error instanceof KafkaError && !error.retriable
           })
         )
@@ -155,6 +156,12 @@ export class TopicCopier implements Task {
         else this.#problems.set(topic.name, { ...problem, topic: topic.name })
       })
     }
+  }
+
+  /** Whether a deleted topic with the same id still has objects, which a new mirror would take for its own. */
+  #isInBucket({ name, topicId }: SourceTopic): boolean {
+    const { image } = this.#ports
+    return image.topicByName(name) === undefined && leftoverOf(image, TopicId(topicId)) !== undefined
   }
 
   async #apply(
@@ -222,6 +229,12 @@ function topicError(link: Link, topic: string, code: number, action: string): Pr
   })
   return { ...sourceProblem(error, link), topic }
 }
+
+const stillInBucket = (topic: string): Omit<Problem, 'code'> => ({
+  message: `Topic ${topic} is not copied, because this cluster's bucket still has the objects of its deleted copy.`,
+  nextStep:
+    'Copying starts 15 minutes after gregor.tier.undelete.ms has passed. Lower that config to start sooner, which also ends the time to undelete other topics.'
+})
 
 const unreadConfigs = (link: Link, topic: string, result: DescribeConfigsResult | undefined): Problem =>
   topicError(link, topic, result?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR, 'read the configs of')

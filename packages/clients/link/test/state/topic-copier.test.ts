@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
-import { ZERO_TOPIC_ID } from '@gregor/base'
+import { TopicId, ZERO_TOPIC_ID } from '@gregor/base'
 import { KafkaError } from '@gregor/client'
-import { type LinkChange, MetadataStore } from '@gregor/metadata'
+import { leftoverRecord, type LinkChange, MetadataStore } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import type { LinkPorts } from '../../src/ports.ts'
 import type { Round } from '../../src/state/task.ts'
@@ -56,6 +56,13 @@ test('a mirror whose configs cannot be read neither deletes nor compacts records
 test('a topic whose name collides with a local name is reported with a step that helps', async () => {
   const { problems } = await copyOnce({ change: ErrorCode.INVALID_TOPIC_EXCEPTION })
   expect(problems).toMatchObject([{ topic: 'orders', nextStep: expect.stringContaining('delete the topic here') }])
+})
+
+test('a deleted tiered mirror is reported with the config that delays its next copy', async () => {
+  const image = new MetadataStore()
+  image.replay(1, [leftoverRecord(TopicId('orders-id'), { state: 'emptying' })])
+  const { problems } = await copyOnce({ change: ErrorCode.TOPIC_ALREADY_EXISTS }, { image })
+  expect(problems).toMatchObject([{ topic: 'orders', nextStep: expect.stringContaining('gregor.tier.undelete.ms') }])
 })
 
 test.each(['promote', 'failover'] as const)(
