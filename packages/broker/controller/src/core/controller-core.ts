@@ -8,6 +8,7 @@ import { EndedPlacements } from './ended-placements.ts'
 import { ExpiredTokens } from './expired-tokens.ts'
 import { foundingLevels } from './feature-levels.ts'
 import { fence } from './fencing.ts'
+import { voidedRecoveryPoints } from './links/link-rules.ts'
 import { completeMoves } from './move-partition.ts'
 import { MutationQuotas } from './mutation-quotas.ts'
 import { lastIndexOf, type Operation, type Outcome } from './outcome.ts'
@@ -60,9 +61,10 @@ export class ControllerCore {
 
   decide<Response>(operation: Operation<Response>, context: OperationContext): Outcome<Response> {
     const outcome = operation(this.state, context)
-    if (!this.#eligibleDue || !outcome.records.some(changesMinimum)) return outcome
     // The next tick could no longer recognize the stale eligible replicas if this operation raises a minimum again.
-    return { ...outcome, records: [...dropStaleEligible(this.state), ...outcome.records] }
+    const stale = this.#eligibleDue && outcome.records.some(changesMinimum) ? dropStaleEligible(this.state) : []
+    const first = [...stale, ...voidedRecoveryPoints(this.state, outcome.records)]
+    return first.length === 0 ? outcome : { ...outcome, records: [...first, ...outcome.records] }
   }
 
   /** Called when the records of an outcome have been appended to the log at `index`. */

@@ -213,6 +213,22 @@ describe('a mirror', () => {
     }
   )
 
+  test('loses its stored recovery point in an unclean election, but not in a clean one', () => {
+    const cluster = Linked.withMirror({ partitions: 1 })
+    cluster.set('unclean.leader.election.enable', 'true')
+    cluster.change({ kind: 'store-recovery-points', link: 'east', points: [{ topicId, partitions: 1, atMs: 5 }] })
+    const [first, second, stale] = cluster.partition('orders').replicas
+    const state = () => [
+      cluster.partition('orders').leader,
+      storedRecoveryPointOf(cluster.image, 'east', topicId)?.atMs
+    ]
+    cluster.wishIsr('orders', [first!, second!])
+    cluster.fence(first!)
+    expect(state()).toEqual([second, 5])
+    cluster.fence(second!)
+    expect(state()).toEqual([stale, undefined])
+  })
+
   test('does not follow a source whose leader epoch leaves no space for its own', () => {
     const cluster = Linked.withMirror()
     const sourceEpoch = 2 ** 31 - 50

@@ -1,8 +1,10 @@
+import { NO_BROKER, type TopicId } from '@gregor/base'
 import { ConfigResourceType } from '@gregor/config'
 import {
   aclOwnerOf,
   deletedEpochOf,
   deletedEpochRecord,
+  hasLinks,
   isCopiedConfig,
   isReadOnly,
   linkOf,
@@ -12,6 +14,7 @@ import {
   mirrorRecord,
   ownedAclRecord,
   removeRecoveryPointRecord,
+  storedRecoveryPointOf,
   type TopicImage
 } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
@@ -69,4 +72,22 @@ export function beforeMirrorRemoval({ image }: ControllerState, { id, partitions
     deletedEpochOf(image, id) ?? 0
   )
   return [deletedEpochRecord(id, epoch), removeRecoveryPointRecord(mirror.link, id), mirrorRecord(id, undefined)]
+}
+
+/** A leader that was neither in sync nor eligible may lack records that its topic's stored recovery point covers. */
+export function voidedRecoveryPoints({ image }: ControllerState, records: readonly MetadataRecord[]): MetadataRecord[] {
+  if (!hasLinks(image)) return []
+  const topicIds = new Set<TopicId>()
+  for (const record of records) {
+    if (record.type !== 'partition' || record.leader === NO_BROKER) continue
+    const before = image.partition(record.topicId, record.partition)
+    if (before === undefined || before.isr.includes(record.leader) || before.elr.includes(record.leader)) continue
+    // A new replica can join the ISR and take over from the old leader in the change that completes a reassignment.
+    if (before.leader === NO_BROKER || record.replicas.includes(before.leader)) topicIds.add(record.topicId)
+  }
+  return [...topicIds].flatMap((topicId) => {
+    const link = mirrorOf(image, topicId)?.link
+    const isStored = link !== undefined && storedRecoveryPointOf(image, link, topicId) !== undefined
+    return isStored ? [removeRecoveryPointRecord(link, topicId)] : []
+  })
 }
