@@ -14,7 +14,7 @@ const copyFromScratch = ({ linkName, topic }: Subject): string =>
 export const logDiffers = (subject: Subject): LinkProblem => ({
   code: 'source-log-differs',
   message: `the source's log of ${partitionText(subject)} is not the one that was copied, although the topic id is the same`,
-  nextStep: `If the source was restored from a backup, this mirror may have the only copy of newer records. To keep them, fail over, and run \`gregor link reverse ${subject.linkName}\` at the source. ${copyFromScratch(subject)}`
+  nextStep: `Check whether a cluster was restored from a backup. If the source was, and has had no writes since, a failover and \`gregor link reverse ${subject.linkName}\` there bring back its lost records. ${copyFromScratch(subject)}`
 })
 
 export const oldFormat = (subject: Subject, offset: number, usableOffset: number): LinkProblem => ({
