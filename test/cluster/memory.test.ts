@@ -218,7 +218,11 @@ test('memory stays bounded, small requests are served, and no acknowledged recor
   await Promise.all(Array.from({ length: slowConsumers }, (_, number) => neverRead(leader, number % partitions)))
   await until('consumers wait for memory', async () => (await waitsFor('answers', leader)) > 0)
 
-  const beats = new Beats(await dial(leader))
+  // Node accepts one connection per turn of its event loop. Once this connection has a response, the broker has accepted
+  // all earlier ones, so the flood cannot start while connections still wait in the listen backlog.
+  const probe = await dial(leader)
+  await probe.request(MetadataApi, 12, { topics: [], allowAutoTopicCreation: false })
+  const beats = new Beats(probe)
   cluster.process(stopped).signal('SIGSTOP')
   const late = await Promise.all(flood.map(produce))
   expect(await waitsFor('requests', leader)).toBeGreaterThan(0)
