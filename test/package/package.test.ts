@@ -13,6 +13,8 @@ import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
 
 const megabyte = 1_000_000
+/** Catches only hangs. CI runs this suite at a low priority, and an install from git compiles the whole project. */
+const INSTALL_MS = 900_000
 const here = join(repository, 'test/package')
 
 interface Packed {
@@ -39,7 +41,7 @@ beforeAll(async () => {
     'kafkajs'
   )
   await cp(here, application, { recursive: true, filter: (path) => !path.endsWith('.test.ts') })
-}, 180_000)
+}, INSTALL_MS)
 afterAll(() => rm(directory, { recursive: true, force: true }))
 
 async function pack(...options: readonly string[]): Promise<Packed> {
@@ -49,7 +51,7 @@ async function pack(...options: readonly string[]): Promise<Packed> {
 }
 
 function npm(cwd: string, ...args: readonly string[]) {
-  return runOk('npm', [...args, '--prefer-offline', '--no-audit', '--no-fund'], { cwd, timeoutMs: 300_000 })
+  return runOk('npm', [...args, '--prefer-offline', '--no-audit', '--no-fund'], { cwd, timeoutMs: INSTALL_MS })
 }
 
 /** Installs packages into a new directory. */
@@ -130,17 +132,30 @@ describe('gregor dev', () => {
     await useCluster(join(directory, 'global/bin/gregor'))
   }, 90_000)
 
-  test('works after an install from a git URL', async () => {
-    // The copy includes uncommitted changes.
-    const git = join(directory, 'git')
-    const commit = ['-c', 'user.name=test', '-c', 'user.email=test@localhost', 'commit', '--quiet', '--message', 'all']
-    await runOk('git', ['init', '--quiet', git])
-    for (const args of [['add', '--all'], commit]) {
-      await runOk('git', ['--git-dir', join(git, '.git'), '--work-tree', repository, ...args])
-    }
-    const cloned = await install('from-git', `git+file://${git}`)
-    await useCluster(join(cloned, 'node_modules/.bin/gregor'))
-  }, 300_000)
+  test(
+    'works after an install from a git URL',
+    async () => {
+      // The copy includes uncommitted changes.
+      const git = join(directory, 'git')
+      const commit = [
+        '-c',
+        'user.name=test',
+        '-c',
+        'user.email=test@localhost',
+        'commit',
+        '--quiet',
+        '--message',
+        'all'
+      ]
+      await runOk('git', ['init', '--quiet', git])
+      for (const args of [['add', '--all'], commit]) {
+        await runOk('git', ['--git-dir', join(git, '.git'), '--work-tree', repository, ...args])
+      }
+      const cloned = await install('from-git', `git+file://${git}`)
+      await useCluster(join(cloned, 'node_modules/.bin/gregor'))
+    },
+    INSTALL_MS
+  )
 })
 
 describe('an embedded broker', () => {
