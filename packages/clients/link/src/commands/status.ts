@@ -2,7 +2,8 @@ import { duration } from '@gregor/base/format'
 import { partitionText } from '@gregor/client'
 import { incidentsOf, isReadOnly, type Link, type LinkProblem, linksOf } from '@gregor/metadata'
 import { lagOf } from '../records/core/lag.ts'
-import type { SyncReport } from '../reports.ts'
+import { isBottleneck } from '../records/problems.ts'
+import type { PartitionReport, SyncReport } from '../reports.ts'
 import { type CommandContext, problem, problemOf, requireLink } from './context.ts'
 import { fencedInVain, fenceRemains } from './fence.ts'
 import { mergeProblems } from './merge-problems.ts'
@@ -66,10 +67,13 @@ async function statusOf(context: CommandContext, link: Link): Promise<LinkStatus
   }
 }
 
+/** A partition learns the source's end only from its fetches. */
+const isFetching = ({ problem: found }: PartitionReport): boolean => found === undefined || isBottleneck(found)
+
 function progressOf(context: CommandContext, link: Link, mirrors: readonly NamedMirror[], reports: Reports) {
   const all = partitionsOf(context, mirrors).map((place) => reports.get(partitionText(place)))
   const isIdle = link.state === 'paused' || inState(mirrors, 'paused', 'stopped').length > 0
-  const lags = all.map((report) => (report === undefined || report.problem !== undefined ? undefined : lagOf(report)))
+  const lags = all.map((report) => (report !== undefined && isFetching(report) ? lagOf(report) : undefined))
   return {
     recoveryPointSeconds: seconds(worst(all.map((report) => report?.recoveryPointMs))),
     lag: isIdle || worst(lags) === undefined ? null : lags.reduce<number>((sum, lag) => sum + lag!, 0)

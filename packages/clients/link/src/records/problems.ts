@@ -67,6 +67,10 @@ export const smallSendBuffer = (broker: number, windowBytes: number, roundTripMs
     "Unless the network itself is that slow, set socket.send.buffer.bytes to -1 on the source's brokers, so that the operating system sizes the buffer."
 })
 
+/** Unlike the other problems, these two do not keep a partition from fetching. */
+export const isBottleneck = ({ code }: LinkProblem): boolean =>
+  code === 'source-throttled' || code === 'source-send-buffer'
+
 const offsetsText = (from: number, to: number): string =>
   to - from === 1 ? `offset ${from}` : `offsets ${from} to ${to - 1}`
 

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals'
+import { smallSendBuffer, throttled } from '../../src/records/problems.ts'
 import type { PartitionReport } from '../../src/reports.ts'
 import { CommandWorld } from '../support/command-world.ts'
 
@@ -9,6 +10,15 @@ test.each<[Partial<PartitionReport> | undefined, string | undefined, number | nu
   [{ committedOffset: 2, recoveryPointMs: undefined }, 'recovery-point-unknown', null, 3],
   [{ recoveryPointMs: 61_000 }, 'behind', 61, null],
   [{ recoveryPointMs: 61_000, problem: unreachable }, 'source-unreachable', 61, null],
+  [{ committedOffset: 2, recoveryPointMs: 61_000, problem: unreachable }, 'source-unreachable', 61, null],
+  [{ committedOffset: 2, recoveryPointMs: 61_000, problem: throttled(1) }, 'source-throttled', 61, 3],
+  [
+    { committedOffset: 2, recoveryPointMs: 61_000, problem: smallSendBuffer(1, 65_536, 80) },
+    'source-send-buffer',
+    61,
+    3
+  ],
+  [{ recoveryPointMs: 61_000, problem: throttled(1) }, 'source-throttled', 61, null],
   [undefined, 'no-leader', null, null]
 ])('a partition that reports %j has the problem %s', async (fields, code, recoveryPointSeconds, lag) => {
   const world = new CommandWorld()
