@@ -278,6 +278,21 @@ describe('a mirror', () => {
     expect(cluster.epochs).toEqual([1601, 2300])
   })
 
+  test('starts a partition that the source has added at the highest epoch of the topic', () => {
+    const cluster = Linked.withMirror({ sourceEpochs: [1100, 1102] })
+    cluster.change({ kind: 'update-mirror', topicId, partitions: 3 })
+    expect(cluster.epochs).toEqual([1200, 1202, 1202])
+  })
+
+  test("gives a partition that is added after a failover a promotion point, and an epoch above the old source's", () => {
+    const cluster = Linked.withMirror({ sourceEpochs: [3, 7] })
+    cluster.move('copying', 'failed-over')
+    const topics = [{ name: 'orders', count: 3, assignments: null }]
+    cluster.ask(createPartitions({ topics, timeoutMs: 1, validateOnly: false }))
+    expect(cluster.epochs).toEqual([1103, 1107, 1107])
+    expect(mirrorOf(cluster.image, topicId)!.promotionPoints).toEqual([...points, { offset: 0, sourceEpoch: 107 }])
+  })
+
   test('ignores late changes from the link after its promotion, until a reversal adopts the topic', () => {
     const cluster = Linked.withMirror()
     cluster.move('copying', 'failed-over')

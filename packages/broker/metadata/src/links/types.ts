@@ -53,7 +53,7 @@ export interface LinkProblem {
 /** The position at which a partition stopped being a mirror. */
 export interface PromotionPoint {
   readonly offset: number
-  /** The leader epoch of the last copied batch, or -1 if there is none. */
+  /** The leader epoch of the last copied batch, or -1. An added partition has its first epoch minus `PROMOTION_EPOCHS`. */
   readonly sourceEpoch: number
   /** The end of the last copied batch, if the source has no batches from there to `offset`. */
   readonly gapOffset?: number | undefined
@@ -81,7 +81,7 @@ export interface Mirror {
   /** For an adopted topic, the `ambiguousProducerIdsEnd` of that cluster. It has never given out this cluster's higher ids. */
   readonly sourceProducerIdsEnd?: number | undefined
   readonly problem?: LinkProblem | undefined
-  /** One point for each partition that the topic had when it became writable. */
+  /** One point for each partition of a writable topic. A partition that was added since has the offset 0. */
   readonly promotionPoints?: readonly PromotionPoint[] | undefined
   /** The recovery point at the time of a failover, if it was known. */
   readonly lostMs?: number | undefined

@@ -8,6 +8,7 @@ import type {
   CreatePartitionsTopicResultInput
 } from '@gregor/protocol/messages/create-partitions'
 import { mirrorRefusal } from '../links/link-rules.ts'
+import { asPromoted } from '../links/mirror-states.ts'
 import { errorFields, type Operation, refusal, type Refusal, reject, REQUEST_RECORDS_MAX } from '../outcome.ts'
 import { inSlices } from '../slices.ts'
 import type { ControllerState, OperationContext } from '../state.ts'
@@ -56,9 +57,10 @@ function grow(
   if (!replicas.ok) return replicas
   const exceeded = context.allowance?.take({ partitions: replicas.value.length, nowMs: context.nowMs })
   if (exceeded !== undefined) return err(exceeded)
-  const created = replicas.value.map((members, index) =>
+  const partitions = replicas.value.map((members, index) =>
     newPartition(state, { topicId: topic.id, partition: first + index, replicas: members })
   )
+  const created = asPromoted(state, topic, partitions)
   if (requested.assignments === null) return ok(created)
   return ok([...created, handPlacedRecord(topic.id, { first, last: requested.count - 1 }, context.wallMs)])
 }

@@ -11,7 +11,8 @@ import {
   type PartitionImage,
   type PartitionRecord,
   partitionRecord,
-  PROMOTION_EPOCHS
+  PROMOTION_EPOCHS,
+  type TopicImage
 } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { reject } from '../outcome.ts'
@@ -41,6 +42,28 @@ export const withEpoch = (partition: PartitionImage, leaderEpoch: number): Parti
   leaderEpoch: LeaderEpoch(leaderEpoch),
   partitionEpoch: PartitionEpoch(partition.partitionEpoch + 1)
 })
+
+export const highestEpochOf = (topic: TopicImage | undefined): number =>
+  topic?.partitions.reduce<number>((highest, { leaderEpoch }) => Math.max(highest, leaderEpoch), 0) ?? 0
+
+/**
+ * Treats the partitions that are added to a former mirror as if they had been promoted while empty. The old source may
+ * have partitions with the same numbers, and a reverse could not tell their records apart if they had the same epochs.
+ */
+export function asPromoted(
+  { image }: ControllerState,
+  topic: TopicImage,
+  added: readonly PartitionRecord[]
+): readonly MetadataRecord[] {
+  const mirror = mirrorOf(image, topic.id)
+  if (mirror?.promotionPoints?.length !== topic.partitions.length) return added
+  const leaderEpoch = LeaderEpoch(highestEpochOf(topic))
+  const points = added.map(() => ({ offset: 0, sourceEpoch: leaderEpoch - PROMOTION_EPOCHS }))
+  return [
+    ...added.map((partition) => ({ ...partition, leaderEpoch })),
+    mirrorRecord(topic.id, { ...mirror, promotionPoints: [...mirror.promotionPoints, ...points] })
+  ]
+}
 
 export function raiseEpochs(
   { image }: ControllerState,

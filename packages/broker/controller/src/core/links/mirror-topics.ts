@@ -26,7 +26,7 @@ import { reject, REQUEST_RECORDS_MAX } from '../outcome.ts'
 import type { ControllerState, OperationContext } from '../state.ts'
 import { topicRules } from '../topic-rules.ts'
 import type { Consequences } from '../tier/tier-configs.ts'
-import { checkSourceEpochs, EPOCH_HEADROOM, withEpoch } from './mirror-states.ts'
+import { checkSourceEpochs, EPOCH_HEADROOM, highestEpochOf, withEpoch } from './mirror-states.ts'
 
 export function addMirror(
   state: ControllerState,
@@ -145,10 +145,12 @@ function newPartitions(
   })
   if (!assigned.ok) return assigned
   const unusedEpoch = (deletedEpochOf(state.image, topicId) ?? -1) + 1
+  // A source that was a mirror itself starts an added partition at the topic's highest epoch.
+  const lowestEpoch = Math.max(unusedEpoch, highestEpochOf(state.image.topics.get(topicId)))
   return ok(
     assigned.value.map((replicas, index): MetadataRecord => ({
       ...newPartition(state, { topicId, partition: first + index, replicas }),
-      leaderEpoch: LeaderEpoch(Math.max(unusedEpoch, epochAheadOf(added.sourceEpochs, first + index))),
+      leaderEpoch: LeaderEpoch(Math.max(lowestEpoch, epochAheadOf(added.sourceEpochs, first + index))),
       partitionEpoch: PartitionEpoch(unusedEpoch)
     }))
   )
