@@ -49,7 +49,7 @@ export function checkQuorum(facts: Facts): CheckResult {
       const todo = `wait if it is catching up; otherwise check its log to see whether it can reach node ${quorum.leader}`
       return { condition: 'quorum-member-lags', key: id, title, todo, subjects, nodes: [id] }
     }),
-    missingVoter(facts, quorum) ??
+    missingVoter(facts, voters.length, following) ??
       (voters.length % 2 === 0 && {
         condition: 'even-voters',
         title: `the quorum has ${voters.length} voters`,
@@ -77,9 +77,9 @@ function hasDedicatedControllers(facts: Facts): boolean {
  * Reports a quorum that has shrunk to fewer than three voters or to an even number. A quorum of two that nobody
  * configured is also reported if another node could join it.
  */
-function missingVoter(facts: Facts, { members }: QuorumState): Observation | undefined {
-  const observers = members.filter(({ role }) => role === 'observer').map(({ id }) => id)
-  const voters = members.length - observers.length
+function missingVoter(facts: Facts, voters: number, following: QuorumState['members']): Observation | undefined {
+  // A silent observer cannot become a voter. It may be a broker that was removed.
+  const observers = following.filter(({ role }) => role === 'observer').map(({ id }) => id)
   const configured = Math.max(0, ...settingsOf(facts).map((settings) => settings.voters.length))
   const hasShrunk = configured > voters && (voters < 3 || voters % 2 === 0)
   if (!hasShrunk && !(voters === 2 && configured !== 2 && observers.length > 0)) return undefined

@@ -173,6 +173,12 @@ describe('a missing voter', () => {
       /add-voter 2`/
     ],
     [
+      'the only observer is a removed broker',
+      { ...withSettings({}), ...withQuorum(member(1), member(2), member(4, { role: 'observer', lastFetchMs: 1 })) },
+      '2 voters instead of 3',
+      /^start another node/
+    ],
+    [
       'the only observer has no controller role',
       { ...withSettings({ mayVote: false }), ...withQuorum(member(1), member(2), observer(3)) },
       '2 voters instead of 3',
