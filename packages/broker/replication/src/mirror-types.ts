@@ -1,6 +1,9 @@
 import type { LeaderEpoch, Offset, PartitionIndex, Result, TopicId } from '@gregor/base'
-import type { ActiveProducer, AppendRefusal, LogConfig } from '@gregor/log'
+import type { AbortedTransaction, ActiveProducer, AppendRefusal, LogConfig } from '@gregor/log'
 import type { AppendEntry, AppendOutcome, LedLog } from './types.ts'
+
+/** An aborted transaction, as a Fetch response lists it. */
+export type AbortedStart = Pick<AbortedTransaction, 'producerId' | 'firstOffset'>
 
 /**
  * Gives a link access to the log of a mirror partition that this broker leads. Once the leader epoch has changed, or the
@@ -29,8 +32,11 @@ export interface MirrorLog extends LedLog {
   endOfEpoch(epoch: number): { readonly epoch: LeaderEpoch; readonly endOffset: Offset }
   /** Follows the source's log start offset. If the offset is beyond the log end, the log restarts there, empty. */
   setLogStart(offset: Offset): Promise<void>
-  /** Removes the records from `offset` on, from all replicas, even if they are committed. */
-  cut(offset: Offset): Promise<void>
+  /**
+   * Removes the records from `offset` on, from all replicas, even if they are committed. A tiered log also needs the
+   * transactions that began before `offset` and that the source has aborted since.
+   */
+  cut(offset: Offset, aborted?: readonly AbortedStart[]): Promise<void>
   /** Removes all records from all replicas, so that they can be copied again. Consumers keep their positions. */
   clear(): Promise<void>
   producers(): readonly ActiveProducer[]

@@ -1,5 +1,5 @@
-import { LeaderEpoch, Offset } from '@gregor/base'
-import { batchesOf, buildRecordBatch } from '@gregor/protocol'
+import { LeaderEpoch, Offset, ProducerId } from '@gregor/base'
+import { batchesOf, buildEndTransactionBatch, buildRecordBatch, ControlRecordType } from '@gregor/protocol'
 import { expect, test } from '@jest/globals'
 import { TieredLeader } from './support/tiered-leader.ts'
 
@@ -40,4 +40,28 @@ test('a mirror that was cut to its log start does not serve the objects of the r
   await leader.round()
   await copy(leader, 2, 10, 11, 12)
   expect([leader.log.localStartOffset, await readAll(leader)]).toEqual([12, ['10:2', '11:2', '12:2']])
+})
+
+test('a transaction whose commit marker was cut counts as aborted in its objects, and is listed only once', async () => {
+  const leader = await TieredLeader.start()
+  const write = async (producerId: number, type: ControlRecordType): Promise<void> => {
+    const producer = { producerId, producerEpoch: 0 }
+    await leader.write(1, { ...producer, baseSequence: 0, transactional: true })
+    const marker = buildEndTransactionBatch({ ...producer, type, coordinatorEpoch: 0, timestamp: leader.time.nowMs })
+    leader.log.appendAsLeader(marker, { leaderEpoch: LeaderEpoch(0), origin: 'coordinator' })
+  }
+  await leader.write(1)
+  await write(7, ControlRecordType.COMMIT)
+  await write(8, ControlRecordType.ABORT)
+  await leader.write(2)
+  await leader.round()
+  const cutTransactions = [
+    { producerId: ProducerId(7), firstOffset: Offset(1), cutOffset: Offset(2) },
+    { producerId: ProducerId(8), firstOffset: Offset(3), cutOffset: Offset(4) }
+  ]
+  await leader.log.mirror.saveHistory({ terms: [], isCopying: false, promotions: [], cutTransactions })
+  const listed = []
+  for (const offset of [0, 1, 2, 3])
+    listed.push((await leader.read(offset, { withAborted: true })).aborted!.map(({ producerId }) => producerId))
+  expect(listed).toEqual([[], [7], [], [8]])
 })

@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib'
-import type { Offset } from '@gregor/base'
+import type { Offset, ProducerId } from '@gregor/base'
 
 /** A period in which one leader appended to the log without removing any records. */
 export interface Term {
@@ -27,6 +27,16 @@ interface Cut {
 }
 
 /**
+ * A transaction that began before a cut, and that the source has aborted. The cut may have removed its commit marker, so
+ * the objects that were already in tiered storage may not list it as aborted.
+ */
+interface CutTransaction {
+  readonly producerId: ProducerId
+  readonly firstOffset: Offset
+  readonly cutOffset: Offset
+}
+
+/**
  * The batches of a mirror carry the source's leader epochs, so they do not show which local leader appended them. This
  * history is stored beside the log for that purpose. A follower has a copy of its leader's history, which may therefore
  * extend beyond the follower's log end offset.
@@ -38,6 +48,7 @@ export interface MirrorHistory {
   readonly promotions: readonly Promotion[]
   /** The last cut. It matters only until the log grows again. */
   readonly cut?: Cut | undefined
+  readonly cutTransactions?: readonly CutTransaction[] | undefined
 }
 
 /** The history of a log that has never been a mirror. */

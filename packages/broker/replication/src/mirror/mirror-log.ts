@@ -4,7 +4,7 @@ import { ErrorCode } from '@gregor/protocol'
 import type { ReplicationContext } from '../context.ts'
 import type { HostedPartitions, Led } from '../hosted-partitions.ts'
 import { restartAt } from '../lifecycle/restored-logs.ts'
-import type { MirrorLog, MirrorLogs } from '../mirror-types.ts'
+import type { AbortedStart, MirrorLog, MirrorLogs } from '../mirror-types.ts'
 import { ledLogOf } from '../requests/led-log.ts'
 import { startTerm } from './prepare-leader.ts'
 import { rewriteAsLeader } from './rewrite.ts'
@@ -87,11 +87,17 @@ class LedMirror {
     if (this.#mayChange && offset <= log.highWatermark) await log.setLogStartOffset(offset)
   }
 
-  async cut(offset: Offset): Promise<void> {
+  async cut(offset: Offset, aborted: readonly AbortedStart[] = []): Promise<void> {
     const { log, leader } = this.#led
     if (offset >= log.logEndOffset) return
     await this.#rewrite(async () => {
       const sourceEpoch = log.lastEpoch
+      if (aborted.length > 0) {
+        // These are stored first, because after the truncation nothing would make the link ask for them again.
+        const { history } = log.mirror
+        const added = aborted.map(({ producerId, firstOffset }) => ({ producerId, firstOffset, cutOffset: offset }))
+        await log.mirror.saveHistory({ ...history, cutTransactions: [...(history.cutTransactions ?? []), ...added] })
+      }
       await removeFrom(log, offset)
       return { endOffset: log.logEndOffset, sourceEpoch, leaderEpoch: leader.leaderEpoch }
     })

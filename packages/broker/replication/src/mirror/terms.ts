@@ -42,7 +42,10 @@ export function withNewTerm(
     terms: [...kept, { id, startOffset: logEndOffset }],
     isCopying: true,
     promotions: history.promotions.filter(({ offset }) => offset <= logEndOffset),
-    cut: history.cut?.endOffset === logEndOffset ? history.cut : undefined
+    cut: history.cut?.endOffset === logEndOffset ? history.cut : undefined,
+    cutTransactions: history.cutTransactions?.filter(
+      ({ cutOffset }) => cutOffset > logStartOffset && cutOffset <= logEndOffset
+    )
   }
 }
 

@@ -1,4 +1,4 @@
-import { Offset } from '@gregor/base'
+import { Offset, ProducerId } from '@gregor/base'
 import { originRecord } from '@gregor/metadata'
 import { expect, test } from '@jest/globals'
 import {
@@ -44,6 +44,19 @@ test('a restored topic that is cut does not get the restored records back', asyn
   const cluster = await startRestored()
   await cut(cluster, 2)
   expect(endsOf(cluster)).toEqual([2, 2, 2])
+})
+
+test('all replicas keep the transactions that were aborted across a cut, until a later cut removes that offset', async () => {
+  const cluster = await startMirror()
+  await copy(cluster, sourceBatch(0, 3, 'a'), sourceBatch(1, 3, 'b'), sourceBatch(2, 3, 'c'))
+  const aborted = { producerId: ProducerId(7), firstOffset: Offset(0) }
+  const stored = () => [1, 2, 3].map((id) => cluster.log(id).mirror.history.cutTransactions)
+  await finish(cluster, mirrorLogOf(cluster).cut(Offset(2), [aborted]))
+  moveMirror(cluster, 'copying', { addedEpochs: 1 })
+  await cluster.settle()
+  expect(stored()).toEqual([1, 2, 3].map(() => [{ ...aborted, cutOffset: 2 }]))
+  await cut(cluster, 1)
+  expect(stored()).toEqual([[], [], []])
 })
 
 test.each([

@@ -3,6 +3,7 @@ import { type LogRead, OffsetOutOfRangeError, type PartitionLog, type Timestampe
 import type { ColdRecords } from '@gregor/replication'
 import { BucketError, type ObjectRange } from '../bucket.ts'
 import type { Catalog } from '../catalog.ts'
+import { abortedIn } from '../core/aborted.ts'
 import type { Link } from '../core/chain.ts'
 import { DamagedObjectError, type Footer } from '../core/footer.ts'
 import type { TierServices } from '../services.ts'
@@ -190,8 +191,7 @@ export class ColdReader implements ColdRecords {
     if (this.#nextOffsets.delete(from)) this.#readAhead(links, position + read.records.length)
     forgetOldest(this.#nextOffsets.add(read.nextOffset))
     if (options.withAborted !== true) return read
-    const aborted = open.footer.aborted.filter((one) => one.lastOffset >= from && one.firstOffset < read.nextOffset)
-    return { ...read, aborted }
+    return { ...read, aborted: abortedIn(open.footer, log.mirror.history, { from, to: read.nextOffset }) }
   }
 
   #readAhead(links: readonly Link[], position: number): void {

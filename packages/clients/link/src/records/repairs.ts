@@ -1,6 +1,7 @@
 import { asError, Offset } from '@gregor/base'
 import { partitionText } from '@gregor/client'
 import type { LinkProblem } from '@gregor/metadata'
+import type { AbortedStart } from '@gregor/replication'
 import { type Compaction, compactionOf } from './compaction.ts'
 import type { CopyContext } from './copy-context.ts'
 import { divergedTopicOf, saveDiverged } from './diverged.ts'
@@ -61,13 +62,19 @@ export function suspectOtherLog(context: CopyContext, mirror: MirrorPartition, p
  * Saves the records that the source does not have, and only then removes them from the mirror. A compacted partition is
  * copied again from its start, because any replica may have dropped a key's earlier record in favor of a diverged one.
  */
-export function cutDiverged(context: CopyContext, mirror: MirrorPartition, commonEnd: number): void {
+export function cutDiverged(
+  context: CopyContext,
+  mirror: MirrorPartition,
+  commonEnd: number,
+  findAborted: () => Promise<readonly AbortedStart[]>
+): void {
   const log = mirror.log!
   const [from, to] = [Math.max(commonEnd, log.logStartOffset), log.logEndOffset]
   const savedIn = divergedTopicOf(mirror.topic)
   const compaction = compactionOf(context, log)
   const isCopiedAgain = compaction !== undefined && !compaction.isArchive
   repair(context, mirror, `cannot move the records that the source does not have to ${savedIn}`, async (isCurrent) => {
+    const aborted = await findAborted()
     // If a later step fails, the next attempt must not write the same records again.
     const range = `${from} ${to} ${log.lastEpoch}`
     if (mirror.saved?.range !== range) {
@@ -84,7 +91,7 @@ export function cutDiverged(context: CopyContext, mirror: MirrorPartition, commo
     mirror.copy.truncate(endOffset)
     mirror.forgetStart()
     mirror.saved = undefined
-    await log.cut(Offset(endOffset))
+    await log.cut(Offset(endOffset), aborted)
     context.meters.diverged.inc(to - from)
   })
 }

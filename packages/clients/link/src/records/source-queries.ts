@@ -1,16 +1,19 @@
-import { ZERO_TOPIC_ID } from '@gregor/base'
+import { Offset, ProducerId, ZERO_TOPIC_ID } from '@gregor/base'
 import {
   byTopic,
   checked,
   type Connection,
   FETCH_BY_NAME_MAX,
+  KafkaError,
   logPlace,
   partitionText,
   type TopicPartition
 } from '@gregor/client'
+import { hasWholeBatch } from '@gregor/protocol'
 import { FetchApi, type PartitionData } from '@gregor/protocol/messages/fetch'
 import { ListOffsetsApi } from '@gregor/protocol/messages/list-offsets'
 import { type EpochEndOffset, OffsetForLeaderEpochApi } from '@gregor/protocol/messages/offset-for-leader-epoch'
+import type { AbortedStart } from '@gregor/replication'
 import type { Source } from '../source.ts'
 import type { TransferMeter } from './core/transfer-meter.ts'
 
@@ -94,7 +97,10 @@ export class SourceQueries {
   }
 
   /** Reads without a session. Only the first partition that has records is certain to get a whole batch (KIP-74). */
-  async read(items: readonly (Queried & { offset: number; maxBytes: number })[]): Promise<Map<string, PartitionData>> {
+  async read(
+    items: readonly (Queried & { offset: number; maxBytes: number })[],
+    { readCommitted = false } = {}
+  ): Promise<Map<string, PartitionData>> {
     const { source, id } = this.#broker
     const topics = byTopic(items).map(({ name, items: own }) => ({
       topic: name,
@@ -106,7 +112,13 @@ export class SourceQueries {
         partitionMaxBytes: maxBytes
       }))
     }))
-    const request = { maxWaitMs: 500, minBytes: 1, maxBytes: READ_BYTES_MAX, topics }
+    const request = {
+      maxWaitMs: 500,
+      minBytes: 1,
+      maxBytes: READ_BYTES_MAX,
+      isolationLevel: readCommitted ? 1 : 0,
+      topics
+    }
     const response = await (
       await this.#connect()
     ).request(FetchApi, request, { max: FETCH_BY_NAME_MAX, extraMs: 60_000 })
@@ -117,6 +129,22 @@ export class SourceQueries {
         partitions.map((data) => [partitionText({ topic, partition: data.partitionIndex }), data])
       )
     )
+  }
+
+  /** Returns the aborted transactions that began before `offset` and had not ended by the batch before it. */
+  async abortedAcross(queried: Queried, offset: number): Promise<AbortedStart[]> {
+    const [data] = (
+      await this.read([{ ...queried, offset: offset - 1, maxBytes: 1 }], { readCommitted: true })
+    ).values()
+    if (data === undefined) throw new KafkaError('the source did not respond for the partition')
+    checked(data.errorCode, 'the source rejected a fetch')
+    if (data.lastStableOffset < offset)
+      throw new KafkaError(`a transaction that began before offset ${offset} is still open at the source`)
+    if (data.records === null || !hasWholeBatch(data.records, 0))
+      throw new KafkaError(`the source has not returned offset ${offset - 1} yet`)
+    return (data.abortedTransactions ?? [])
+      .filter(({ firstOffset }) => firstOffset < offset)
+      .map(({ producerId, firstOffset }) => ({ producerId: ProducerId(producerId), firstOffset: Offset(firstOffset) }))
   }
 
   #connect(): Promise<Connection> {

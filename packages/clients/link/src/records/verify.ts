@@ -1,6 +1,6 @@
 import { logPlace, partitionText } from '@gregor/client'
 import { ErrorCode, hasWholeBatch } from '@gregor/protocol'
-import { type MirrorLog, OPEN_EPOCH_END } from '@gregor/replication'
+import { type AbortedStart, type MirrorLog, OPEN_EPOCH_END } from '@gregor/replication'
 import { vanishedProblem } from '../state/vanished-topics.ts'
 import { failWithCode } from './apply-fetched.ts'
 import { compactionOf } from './compaction.ts'
@@ -82,7 +82,7 @@ function conclude(context: CopyContext, broker: SourceLeader, check: Check): voi
     return suspectOtherLog(context, mirror, hasSourceId ? logDiffers(mirror) : recreated)
   }
   mirror.suspicion.clear()
-  if (verdict === 'diverged') return cutDiverged(context, mirror, commonEnd)
+  if (verdict === 'diverged') return cutDiverged(context, mirror, commonEnd, () => abortedAtCut(broker, check))
   const isLogEmpty = log.logStartOffset === logEndOffset
   // An empty log has no epoch that shows whether its offsets are from before the takeover.
   const takenOver = Math.max(mirror.mirror.takeoverPoints?.[mirror.partition]?.offset ?? Infinity, sourceStart)
@@ -97,6 +97,13 @@ function conclude(context: CopyContext, broker: SourceLeader, check: Check): voi
   mirror.isVerified = mirror.hasStarted = true
   mirror.moved()
   broker.attach(mirror)
+}
+
+/** Objects in tiered storage list the transactions that were aborted when they were uploaded, and a cut can add more. */
+async function abortedAtCut(broker: SourceLeader, check: Check): Promise<readonly AbortedStart[]> {
+  const { log, commonEnd, sourceStart } = check
+  const keepsObjects = log.config['remote.storage.enable'] && commonEnd > Math.max(log.logStartOffset, sourceStart)
+  return keepsObjects ? broker.queries.abortedAcross(check, commonEnd) : []
 }
 
 class LogComparison {
