@@ -505,6 +505,19 @@ describe('retention and compaction', () => {
     expect(broker.incidents).toMatchObject([{ message: expect.stringContaining('copied again from its start') }])
   })
 
+  test('a tiered mirror is cut only once the source has ended the transactions that began before the cut', async () => {
+    const broker = await copied(['a', 'b', 'lost'], { configs: { 'remote.storage.enable': 'true' } })
+    broker.theirs.truncate(2)
+    broker.theirs.elect()
+    broker.theirs.lastStableOffset = 1
+    await broker.time.until(() => broker.report().problem?.message.includes('still open at the source') === true)
+    expect([broker.own.values, broker.saved]).toEqual([['a', 'b', 'lost'], []])
+    broker.theirs.lastStableOffset = undefined
+    broker.theirs.aborted = [1, 2].map((firstOffset) => ({ producerId: 7, firstOffset }))
+    await broker.time.until(() => broker.own.end === 2)
+    expect(broker.own.abortedAtCut).toEqual([{ producerId: 7, firstOffset: 1 }])
+  })
+
   test('records from before Kafka 0.11 stop the partition until they are deleted', async () => {
     const broker = new CopyingBroker()
     broker.theirs.write(large(20, 1))

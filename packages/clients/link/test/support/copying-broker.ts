@@ -44,6 +44,7 @@ class OwnLog extends BatchLog {
   stuckAt: number | undefined
   acceptsRecords = true
   cutInEpoch = -1
+  abortedAtCut: readonly object[] = []
   readonly watchers = new Set<LogWatcher>()
 
   get committed(): number {
@@ -106,7 +107,8 @@ export class CopyingBroker {
     const inForce = { 'cleanup.policy': 'delete', 'delete.retention.ms': '86400000', ...defaults, ...configs }
     this.#config = {
       'cleanup.policy': inForce['cleanup.policy'].split(','),
-      'delete.retention.ms': Number(inForce['delete.retention.ms'])
+      'delete.retention.ms': Number(inForce['delete.retention.ms']),
+      'remote.storage.enable': configs['remote.storage.enable'] === 'true'
     }
     this.logs = Array.from({ length: partitions }, () => new OwnLog())
     this.source.logs = this.logs.map(() => new SourceLog())
@@ -245,7 +247,8 @@ export class CopyingBroker {
       },
       setLogStart: async (offset: number) => log.deleteBefore(offset),
       clear: async () => log.truncate(log.start),
-      async cut(offset: number) {
+      async cut(offset: number, aborted: readonly object[] = []) {
+        log.abortedAtCut = aborted
         log.truncate(offset)
         log.cutInEpoch = leaderEpoch
       }

@@ -15,6 +15,10 @@ export class SourceLog extends BatchLog {
   epoch = 0
   /** Defaults to the log end. */
   highWatermark: number | undefined
+  /** Defaults to the high watermark. */
+  lastStableOffset: number | undefined
+  /** What a read_committed fetch lists as aborted. */
+  aborted: { producerId: number; firstOffset: number }[] = []
   errorCode = 0
   /** Replaces the records of each fetch, given its offset. */
   serve: ((offset: number, records: Buffer) => Buffer) | undefined
@@ -140,12 +144,12 @@ export class LogSource {
     for (let waitedMs = 0; waitedMs < request.maxWaitMs && ![...session.entries.values()].some(hasNews); waitedMs += 50)
       await pause(this.#scheduler, 50)
     const { throttleTimeMs } = this
-    const { responses, bytes } = this.#read(throttleTimeMs > 0 ? [] : [...session.entries.values()], request.maxBytes)
+    const { responses, bytes } = this.#read(throttleTimeMs > 0 ? [] : [...session.entries.values()], request)
     if (bytes > this.windowBytes) await pause(this.#scheduler, Math.floor(bytes / this.windowBytes) * this.roundTripMs)
     return { errorCode: 0, sessionId, throttleTimeMs, responses }
   }
 
-  #read(entries: readonly SessionEntry[], maxBytes: number) {
+  #read(entries: readonly SessionEntry[], { maxBytes, isolationLevel }: FetchRequest) {
     let bytes = 0
     const responses = entries.flatMap((entry) => {
       const { log, asked } = entry
@@ -164,6 +168,8 @@ export class LogSource {
         partitionIndex,
         errorCode,
         highWatermark,
+        lastStableOffset: log.lastStableOffset ?? highWatermark,
+        abortedTransactions: isolationLevel === 1 ? log.aborted : null,
         logStartOffset: log.start,
         preferredReadReplica: -1,
         records
