@@ -9,9 +9,12 @@ export function readOnlyMirrorOf(image: MetadataImage, topicId: TopicId): Mirror
   return isReadOnly(mirror) ? mirror : undefined
 }
 
-/** Explains why a mirror rejects a write. A mirror that has been promoted does so only for a moment. */
+/**
+ * Explains why a mirror rejects a write. The error is retriable from `closing` on, because a promotion or failover can
+ * report success before this leader has applied the final state.
+ */
 export function writeRefusal(topic: string, mirror: Mirror | undefined): AppendRefusal {
-  if (mirror === undefined) {
+  if (mirror === undefined || mirror.state === 'closing') {
     return { code: ErrorCode.NOT_LEADER_OR_FOLLOWER, message: `topic ${topic} is still being promoted; try again` }
   }
   const { link } = mirror

@@ -65,6 +65,19 @@ test('a mirror rejects damaged batches, epochs that are too old or too new, and 
   await expectEverywhere(cluster, '0:a', '3@0')
 })
 
+test.each([
+  ['copying', ErrorCode.POLICY_VIOLATION],
+  ['paused', ErrorCode.POLICY_VIOLATION],
+  ['stopped', ErrorCode.POLICY_VIOLATION],
+  ['promoting', ErrorCode.POLICY_VIOLATION],
+  ['closing', ErrorCode.NOT_LEADER_OR_FOLLOWER]
+] as const)('a mirror in the state %s rejects a local write with error %d', async (state, errorCode) => {
+  const cluster = await startMirror()
+  moveMirror(cluster, state)
+  await cluster.settle()
+  expect(cluster.append(1, ['a']).outcome).toMatchObject({ errorCode })
+})
+
 test('a former leader drops the records that its successor copied differently in the same source epoch', async () => {
   const cluster = await startMirror()
   await copy(cluster, sourceBatch(0, 3, 'a'))
