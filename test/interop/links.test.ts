@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals'
-import kafkajs, { type Message } from 'kafkajs'
+import kafkajs from 'kafkajs'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { type Gateway, startGateway } from '../support/gateway.ts'
 import { startJava } from '../support/java.ts'
@@ -174,10 +174,14 @@ async function finish(client: Program, topic: string): Promise<string[]> {
   return records
 }
 
-async function send(bootstrap: string, topic: string, messages: Message[]): Promise<void> {
+/**
+ * Writes to one partition. A kafkajs send that spans several brokers duplicates records if one broker returns a
+ * retriable error, as a leader may right after a promotion, while the request to another broker is still in flight.
+ */
+async function send(bootstrap: string, topic: string, partition: number, values: readonly string[]): Promise<void> {
   const producer = kafkaClient(bootstrap).producer()
   await producer.connect()
-  await producer.send({ topic, messages })
+  await producer.send({ topic, messages: values.map((value) => ({ value, partition })) })
   await producer.disconnect()
 }
 
@@ -215,11 +219,9 @@ async function startWordCount(prefix: string, route: Route) {
     /** Writes 100 lines. Each has the word "every", whose count shows whether the state store is right. */
     async write(bootstrap: string): Promise<void> {
       const added = Array.from({ length: 100 }, (_, index) => `word${words.length + index}`)
-      await send(
-        bootstrap,
-        `${prefix}lines`,
-        added.map((word) => ({ value: `${word} every` }))
-      )
+      const lines = added.map((word) => `${word} every`)
+      const halves = [lines.slice(0, 50), lines.slice(50)]
+      await Promise.all(halves.map((half, partition) => send(bootstrap, `${prefix}lines`, partition, half)))
       words.push(...added)
     },
     counted: (bootstrap: string) =>
@@ -327,6 +329,7 @@ describe('a link from Apache Kafka', () => {
     sendToGregor(routes.STREAMS)
     await count.write(gregor.bootstrap)
     await count.counted(gregor.bootstrap)
+    expect(await committedIn('streams-lines')).toHaveLength(count.words.length)
     const expected = count.words.flatMap((word, index) => [`${word} 1`, `every ${index + 1}`])
     expect((await committedIn('streams-counts')).toSorted()).toEqual(expected.toSorted())
     await count.application.kill()
@@ -339,11 +342,7 @@ describe('a link from Apache Kafka', () => {
     const clients = libraries.map((library, index) =>
       kept(startLeftRunning(library, local(routes.FAIL.bootstrap.port), topics[index]!))
     )
-    await send(
-      local(kafka.port),
-      purged,
-      Array.from('abc', (value) => ({ value, partition: 0 }))
-    )
+    await send(local(kafka.port), purged, 0, ['a', 'b', 'c'])
     await command(
       `link create fail fail-* --source ${local(routes.LINK.bootstrap.port)} --client plain --groups fail-*`
     )
