@@ -1,5 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { setImmediate as turn } from 'node:timers/promises'
+import vm from 'node:vm'
 import { TestEnvironment } from 'jest-environment-node'
 
 /** An upper bound on the number of event-loop iterations that a shutdown needs. */
@@ -14,12 +15,19 @@ AsyncLocalStorage.prototype.run = function (...given) {
   return run.apply(this, given)
 }
 
+// Jest's own global object is a Proxy behind the interceptors of `vm`, so V8 cannot optimize any use of a global such
+// as `Math` or `Buffer`. Jest has no option for an ordinary global object, so the function that it calls is replaced.
+const { createContext } = vm
+const createOrdinaryContext = () => createContext(vm.constants.DONT_CONTEXTIFY)
+
 /** Keeps one test file from slowing down later files in the same process. */
 export default class extends TestEnvironment {
   #path
 
   constructor(config, context) {
+    vm.createContext = createOrdinaryContext
     super(config, context)
+    vm.createContext = createContext
     this.#path = context.testPath
   }
 
