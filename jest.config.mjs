@@ -36,7 +36,8 @@ export default {
       {
         jsc: { parser: { syntax: 'typescript' }, target: 'es2023', experimental: { keepImportAttributes: true } },
         module: { type: 'es6' },
-        sourceMaps: 'inline'
+        // Jest stores the maps for stack traces. Inline maps would triple the text that V8 scans for each test file.
+        sourceMaps: true
       }
     ]
   },
