@@ -12,22 +12,29 @@ const path = require('node:path')
 const flushMs = 10_000
 
 /**
+ * Node 20 has no built-in compile cache. The cache of later versions is written before the code runs, so it lacks most
+ * functions. script-cache.cjs depends on the layout of V8's cached data, so it is used only where it is tested.
+ */
+const scriptCacheMajors = [20, 26]
+
+/**
  * Caches compiled code for the next start. The directory is private to this user, because anyone who can write to it
  * controls the code that runs here. An unwritable directory is harmless. Node's NODE_COMPILE_CACHE selects another
  * directory, and NODE_DISABLE_COMPILE_CACHE=1 disables the cache.
  */
 exports.keepCompiledCode = function keepCompiledCode() {
   const folder = process.env.NODE_COMPILE_CACHE || cacheFolder()
-  if (folder === undefined) return
-  if (nodeModule.enableCompileCache === undefined) return keepScripts(folder)
-  nodeModule.enableCompileCache(folder)
+  if (folder === undefined || process.env.NODE_DISABLE_COMPILE_CACHE) return
+  // script-cache.cjs does not support source maps.
+  if (scriptCacheMajors.includes(Number.parseInt(process.versions.node, 10)) && !process.sourceMapsEnabled)
+    return keepScripts(folder)
+  nodeModule.enableCompileCache?.(folder)
   setTimeout(() => nodeModule.flushCompileCache?.(), flushMs).unref()
 }
 
-/** Node 20 has no built-in compile cache. Our replacement does not support source maps. */
 function keepScripts(folder) {
-  if (process.env.NODE_DISABLE_COMPILE_CACHE || process.sourceMapsEnabled) return
-  const flush = require('./script-cache.cjs').cacheScripts(folder)
+  // Brokers and commands load some of the same files, but run different functions in them.
+  const flush = require('./script-cache.cjs').cacheScripts(folder, process.argv[2] === 'server' ? 'broker' : 'command')
   setTimeout(flush, flushMs).unref()
   // A process that failed early has compiled little of the code that the next start needs.
   process.on('exit', (code) => code === 0 && flush())

@@ -12,12 +12,13 @@ const { crc32 } = require('node:zlib')
 const merged = path.join(__dirname, '..', 'dist')
 
 /**
- * Caches the compiled code of the bundles in `folder`, like module.enableCompileCache in Node 22.1 and newer. Returns a
- * function that writes the entries that are not cached yet.
+ * Caches the compiled code of the bundles in `folder`, separately for each `role`. Returns a function that writes the
+ * entries that are not cached yet, with all functions that have been compiled by then.
  */
-exports.cacheScripts = function cacheScripts(folder) {
+exports.cacheScripts = function cacheScripts(folder, role) {
   // V8 detects changed flags, but not every difference between two versions of Node (nodejs/node#62781).
-  const ofThisNode = path.join(folder, `${process.version}-${process.arch}-${cachedDataVersionTag().toString(16)}`)
+  const name = [process.version, process.arch, cachedDataVersionTag().toString(16), role].join('-')
+  const ofThisNode = path.join(folder, name)
   const unkept = []
   const compile = nodeModule.prototype._compile
   nodeModule.prototype._compile = function compileOrTake(text, file) {
@@ -50,12 +51,12 @@ function checksumOf(content) {
 
 /** The header has three checksums: of the source, of its path and of the compiled code. */
 const headerBytes = 24
-/** The position of the flags checksum in code compiled by V8 11.3, the version in Node 20. */
+/** The position of the flags checksum in the cached data of Node 20 and Node 26. */
 const flags = { start: 12, end: 16 }
 
 /**
- * The cache directory is chosen by the V8 flags at startup, but V8 compares the current flags. A broker changes a
- * garbage collector flag (heap-growth.ts) that does not affect compiled code, so the flags checksum is patched.
+ * The cache directory is chosen by the V8 flags at startup, but V8 compares the current flags. A broker changes
+ * flags that do not affect bytecode (heap-growth.ts, avoid-node-abort.ts), so the flags checksum is patched.
  */
 function read(kept, origin) {
   try {

@@ -1,7 +1,6 @@
 import { spawnSync } from 'node:child_process'
 import { isAscii } from 'node:buffer'
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import * as nodeModule from 'node:module'
 import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -48,8 +47,8 @@ const inClone = [
   'bin/check-node.cjs',
   'packages/apps/server/bin/fresh-bundle.cjs',
   'bin/compile-cache.cjs',
-  // Node 20 has no built-in compile cache.
-  ...('enableCompileCache' in nodeModule ? [] : ['bin/script-cache.cjs'])
+  // Other versions use Node's built-in compile cache.
+  ...(/^v2[06]\./.test(process.version) ? ['bin/script-cache.cjs'] : [])
 ]
 /** The expected files from the published package. */
 const published = (...names: readonly string[]): string[] =>
