@@ -5,8 +5,11 @@ import type { SeedResult, SeedTask } from './seed-messages.ts'
 /** A seed is considered stuck after this time. Most seeds take a second, but can take far longer on a busy machine. */
 const SEED_MS_MAX = 900_000
 const worker = fileURLToPath(new URL('./seed-worker.js', import.meta.url))
-/** Each run allocates millions of short-lived objects, so a larger young generation cuts the run time by 10%. */
-export const workerFlags = ['--max-semi-space-size=64', '--single-threaded-gc']
+/**
+ * Most objects of a run die in a young generation of this size. Full collections should be rare, because each one also
+ * discards the optimized code that refers to earlier runs.
+ */
+export const workerFlags = ['--max-semi-space-size=256', '--initial-old-space-size=1024', '--single-threaded-gc']
 
 interface SeedPoolOptions {
   readonly jobs: number
