@@ -30,17 +30,7 @@ export default {
   testMatch: ['<rootDir>/packages/*/*/test/**/*.test.ts', '<rootDir>/test/{cluster,deploy,tidy}/**/*.test.ts'],
   moduleNameMapper: sourceOfImports(),
   modulePathIgnorePatterns: ['<rootDir>/packages/.*/dist', '<rootDir>/.tmp', '<rootDir>/deploy'],
-  transform: {
-    '^.+\\.ts$': [
-      '@swc/jest',
-      {
-        jsc: { parser: { syntax: 'typescript' }, target: 'es2023', experimental: { keepImportAttributes: true } },
-        module: { type: 'es6' },
-        // Jest stores the maps for stack traces. Inline maps would triple the text that V8 scans for each test file.
-        sourceMaps: true
-      }
-    ]
-  },
+  transform: { '^.+\\.ts$': '<rootDir>/test/support/transform.mjs' },
   // This timeout is only meant to catch hangs. A busy machine can be ten times slower than an idle one.
   testTimeout: 60_000,
   // Modules loaded by finished test files stay in memory.
