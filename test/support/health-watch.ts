@@ -35,6 +35,8 @@ const NAMED_WITHIN_MS = 10_000
 const SLOWDOWN_MAX = 3
 const RECOVERY_MS = 90_000
 const POLL_MS = 250
+/** For checks without a time limit. Each run of `gregor doctor` costs about half a second of CPU time. */
+const SLOW_POLL_MS = 1000
 /** A broker caches the facts of a report for up to 4 s, so an earlier check could see the same stall again. */
 const FRESH_FACTS_MS = 4500
 
@@ -106,7 +108,7 @@ export class HealthWatch {
     this.#hasSeenFault = true
     const deadlineMs = performance.now() + RECOVERY_MS
     for (const [name, read] of this.#sources()) {
-      for (let report; (report = this.#alarms(await read())).length > 0; await pause(POLL_MS))
+      for (let report; (report = this.#alarms(await read())).length > 0; await pause(SLOW_POLL_MS))
         if (performance.now() > deadlineMs) throw new Error(`${name} is not silent: ${textOf(report)}`)
     }
   }
@@ -118,7 +120,7 @@ export class HealthWatch {
   async expectSilentDuring<Result>(work: () => Promise<Result>): Promise<Result> {
     const state = { isWorking: true }
     const watch = async ([name, read]: Source): Promise<void> => {
-      for (let before: readonly string[] = []; ; await pause(before.length > 0 ? FRESH_FACTS_MS : 4 * POLL_MS)) {
+      for (let before: readonly string[] = []; ; await pause(before.length > 0 ? FRESH_FACTS_MS : SLOW_POLL_MS)) {
         const isLast = !state.isWorking
         const report = this.#alarms(await read())
         const ids = typeof report === 'string' ? ['no report'] : report.map(({ id }) => id)

@@ -136,7 +136,7 @@ export class Site {
   }
 
   async untilHealthy(): Promise<void> {
-    await retry('gregor doctor', () => this.gregor('doctor'), 500)
+    await retry('gregor doctor', () => this.gregor('doctor'), 1000)
   }
 
   /** Use this instead of `untilHealthy` when `gregor doctor` reports unrelated problems, such as mixed versions. */
