@@ -10,7 +10,7 @@ const ATTEMPTS = 5
  */
 export async function takePidLock(directory: string, path: string): Promise<void> {
   const own = `${path}.${process.pid}`
-  await fs.writeFile(own, await describeProcess(process.pid))
+  await fs.writeFile(own, (await statusOf(process.pid)).description)
   try {
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
       if (await linkNew(own, path)) return
@@ -52,19 +52,14 @@ async function removeStale(path: string, holder: string): Promise<void> {
   await fs.rm(aside, { force: true })
 }
 
-/** Returns the pid. Because pids are reused, the process start time is added if the OS reports it. */
-async function describeProcess(pid: number): Promise<string> {
-  return `${pid}\n${(await statusOf(pid)).startTime}\n`
-}
-
-/** Reads `/proc/PID/stat`, which only Linux has. */
-async function statusOf(pid: number): Promise<{ readonly hasExited: boolean; readonly startTime: string }> {
+/** Reads `/proc/PID/stat`, which only Linux has. Because pids are reused, the description includes the start time. */
+async function statusOf(pid: number): Promise<{ readonly hasExited: boolean; readonly description: string }> {
   const stat = await fs.readFile(`/proc/${pid}/stat`, 'utf8').catch(() => '')
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
   const [state, threads, startTime = ''] = [fields[0], fields[17], fields[19]]
   // A process stays a zombie until its parent waits for it, which PID 1 of a container may never do. Its main thread
   // becomes a zombie first, while other threads may still be finishing a write.
-  return { hasExited: state === 'Z' && threads === '1', startTime }
+  return { hasExited: state === 'Z' && threads === '1', description: `${pid}\n${startTime}\n` }
 }
 
 async function isAlive(holder: string): Promise<boolean> {
@@ -75,7 +70,8 @@ async function isAlive(holder: string): Promise<boolean> {
   } catch (error) {
     if (errorCode(error) === 'ESRCH') return false
   }
-  return !(await statusOf(pid)).hasExited && holder === (await describeProcess(pid))
+  const { hasExited, description } = await statusOf(pid)
+  return !hasExited && holder === description
 }
 
 /** `holder` is a description such as "process 7 on host a1b2c3". */
