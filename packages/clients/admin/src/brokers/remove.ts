@@ -7,6 +7,7 @@ import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
 import { ADMIN_API } from '../route.ts'
 import type { Session } from '../session.ts'
+import { awaitFencing } from './await-fencing.ts'
 import { isDraining, setDraining } from './draining.ts'
 import { brokerInput, knownBroker } from './known.ts'
 import { giveUpRecords, lossText, lostRecords, type LostRecords, lostRecordsSchema } from './lost-records.ts'
@@ -58,8 +59,9 @@ export const previewRemoval = operation({
   permission: { cluster: 'Describe', topic: 'Describe' },
   input: brokerInput,
   result: s.object({ broker: s.integer(), up: s.boolean(), lost: s.array(lostRecordsSchema) }),
-  async run({ cluster }, { id }) {
-    const { fenced } = await knownBroker(cluster, id)
+  async run(session, { id }) {
+    const { cluster } = session
+    const fenced = (await knownBroker(cluster, id)).fenced || (await awaitFencing(session, id))
     return { broker: id, up: !fenced, lost: fenced ? await lostRecords(cluster, id) : [] }
   }
 })
@@ -72,13 +74,14 @@ export const acceptLoss = operation({
   permission: { cluster: ['Alter', 'AlterConfigs'], topic: 'Describe' },
   input: brokerInput,
   result: s.object({ lost: s.array(lostRecordsSchema) }),
-  async run({ cluster }, { id }) {
-    const broker = await knownBroker(cluster, id)
-    if (!broker.fenced)
+  async run(session, { id }) {
+    const { cluster } = session
+    const { up, lost } = await previewRemoval.run(session, { id })
+    if (up)
       throw new ConflictError(
         `broker ${id} is running, so no records need to be lost: \`gregor brokers drain ${id}\` moves all its replicas`
       )
-    const lost = await lostRecords(cluster, id)
+    const broker = await knownBroker(cluster, id)
     // Start the drain first, so that no records are discarded if the broker's other replicas cannot be placed.
     if (!(await isDraining(cluster, broker))) await setDraining(cluster, id, { draining: true })
     if (lost.length > 0) await giveUpRecords(cluster, id, lost)
