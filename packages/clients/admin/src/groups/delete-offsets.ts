@@ -14,6 +14,7 @@ import { ConflictError } from '../errors.ts'
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
 import { committedOffsets } from './committed.ts'
+import { withCoordinator } from './coordinator.ts'
 import { namedPartitions } from './reset-offsets.ts'
 import { deleteShareOffsets, shareStarts } from './share-offsets.ts'
 import { groupState } from './state.ts'
@@ -32,33 +33,33 @@ export const deleteOffsets = operation({
     group: s.string(),
     deleted: s.array(s.object({ ...s.partitionFields, offset: s.integer() }), 'The offsets that the group had.')
   }),
-  async run({ cluster, pause }, { group, topics }) {
-    const coordinator = await cluster.coordinator(group, pause)
-    const { type, members, subscription } = await groupState(coordinator, group)
-    const named = await namedPartitions(cluster, topics)
-    // The coordinator decides for each topic separately. Checking first avoids deleting only some of the offsets.
-    const inUse = named.find(({ topic }) => subscription?.topics?.has(topic))
-    if (inUse !== undefined) throw stillSubscribed(group, inUse.topic)
-    const isShare = type === 'share'
-    if (isShare && members.length > 0) throw new ConflictError(`group ${group} has members: stop its workers first`)
-    if (isShare && topics.some((topic) => topic.includes(':')))
-      throw new InvalidInputError('the offsets of a share group can only be deleted for whole topics')
-    const all = await (isShare ? shareStarts : committedOffsets)(coordinator, group)
-    const deleted = without(all, without(all, named))
-    const unread = byTopic(named).find(({ name }) => !deleted.some(({ topic }) => topic === name))
-    if (unread !== undefined)
-      throw new KafkaError(`nothing was deleted, because group ${group} has no such offsets in ${unread.name}`, {
-        code: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
-      })
-    if (isShare)
-      await deleteShareOffsets(
-        coordinator,
-        group,
-        byTopic(deleted).map(({ name }) => name)
-      )
-    else await deleteCommittedOffsets(coordinator, group, deleted)
-    return { group, deleted }
-  }
+  run: (session, { group, topics }) =>
+    withCoordinator(session, group, async (coordinator) => {
+      const { type, members, subscription } = await groupState(coordinator, group)
+      const named = await namedPartitions(session.cluster, topics)
+      // The coordinator decides for each topic separately. Checking first avoids deleting only some of the offsets.
+      const inUse = named.find(({ topic }) => subscription?.topics?.has(topic))
+      if (inUse !== undefined) throw stillSubscribed(group, inUse.topic)
+      const isShare = type === 'share'
+      if (isShare && members.length > 0) throw new ConflictError(`group ${group} has members: stop its workers first`)
+      if (isShare && topics.some((topic) => topic.includes(':')))
+        throw new InvalidInputError('the offsets of a share group can only be deleted for whole topics')
+      const all = await (isShare ? shareStarts : committedOffsets)(coordinator, group)
+      const deleted = without(all, without(all, named))
+      const unread = byTopic(named).find(({ name }) => !deleted.some(({ topic }) => topic === name))
+      if (unread !== undefined)
+        throw new KafkaError(`nothing was deleted, because group ${group} has no such offsets in ${unread.name}`, {
+          code: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+        })
+      if (isShare)
+        await deleteShareOffsets(
+          coordinator,
+          group,
+          byTopic(deleted).map(({ name }) => name)
+        )
+      else await deleteCommittedOffsets(coordinator, group, deleted)
+      return { group, deleted }
+    })
 })
 
 const stillSubscribed = (group: string, topic: string): ConflictError =>

@@ -3,6 +3,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { DeleteGroupsApi } from '@gregor/protocol/messages/delete-groups'
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
+import { withCoordinator } from './coordinator.ts'
 import { unknownGroup } from './state.ts'
 
 export const deleteGroup = operation({
@@ -12,16 +13,16 @@ export const deleteGroup = operation({
   permission: { group: 'Delete' },
   input: s.object({ group: s.string('The group id.') }),
   result: s.object({ deleted: s.string('The group id.') }),
-  async run({ cluster, pause }, { group }) {
-    const coordinator = await cluster.coordinator(group, pause)
-    const { results } = await coordinator.request(DeleteGroupsApi, { groupsNames: [group] })
-    const code = results[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR
-    if (code === ErrorCode.NONE) return { deleted: group }
-    if (code === ErrorCode.GROUP_ID_NOT_FOUND) throw unknownGroup(group)
-    const problem =
-      code === ErrorCode.NON_EMPTY_GROUP
-        ? 'has members: stop its consumers first'
-        : `was not deleted: ${responseText(code)}`
-    throw new KafkaError(`group ${group} ${problem}`, { code })
-  }
+  run: (session, { group }) =>
+    withCoordinator(session, group, async (coordinator) => {
+      const { results } = await coordinator.request(DeleteGroupsApi, { groupsNames: [group] })
+      const code = results[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR
+      if (code === ErrorCode.NONE) return { deleted: group }
+      if (code === ErrorCode.GROUP_ID_NOT_FOUND) throw unknownGroup(group)
+      const problem =
+        code === ErrorCode.NON_EMPTY_GROUP
+          ? 'has members: stop its consumers first'
+          : `was not deleted: ${responseText(code)}`
+      throw new KafkaError(`group ${group} ${problem}`, { code })
+    })
 })

@@ -3,6 +3,7 @@ import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
 import { committedOffsets } from './committed.ts'
+import { withCoordinator } from './coordinator.ts'
 import { describeShareOffsets, membersAt, sharePartitionFields } from './describe-share.ts'
 import { type PartitionLag, partitionLagFields, subscribed, totalLag } from './lag.ts'
 import { withLagSeconds } from './lag-seconds.ts'
@@ -41,22 +42,21 @@ export const describeGroup = operation({
   permission: { group: 'Describe', topic: 'Describe' },
   input: s.object({ group: s.string('The group id.') }),
   result: s.union([groupOf(['classic', 'consumer'], consumerPartition), groupOf(['share'], sharePartition)]),
-  async run(session, { group }) {
-    const { cluster, pause } = session
-    const coordinator = await cluster.coordinator(group, pause)
-    const found = await groupState(coordinator, group)
-    const { subscription: _, ...state } = found
-    const { type, members } = state
-    if (type === 'share') {
-      const lags = await describeShareOffsets(session, await shareOffsets(coordinator, group))
-      const partitions = lags.map((lag) => ({ ...lag, members: membersAt(members, lag).map(({ id }) => id) }))
-      return { ...state, type, partitions, totalLag: totalLag(lags), isComplete: lags.every(isKnownShareLag) }
-    }
-    const [lags = []] = await withLagSeconds(session, [(await lagsOfGroup(session, coordinator, found)).lags])
-    const isComplete = subscribed(lags).every(({ lag }) => lag !== null)
-    const bound = lags.some(({ isUpperBound }) => isUpperBound) && { isUpperBound: true }
-    return { ...state, type, partitions: withMembers(lags, members), totalLag: totalLag(lags), isComplete, ...bound }
-  }
+  run: (session, { group }) =>
+    withCoordinator(session, group, async (coordinator) => {
+      const found = await groupState(coordinator, group)
+      const { subscription: _, ...state } = found
+      const { type, members } = state
+      if (type === 'share') {
+        const lags = await describeShareOffsets(session, await shareOffsets(coordinator, group))
+        const partitions = lags.map((lag) => ({ ...lag, members: membersAt(members, lag).map(({ id }) => id) }))
+        return { ...state, type, partitions, totalLag: totalLag(lags), isComplete: lags.every(isKnownShareLag) }
+      }
+      const [lags = []] = await withLagSeconds(session, [(await lagsOfGroup(session, coordinator, found)).lags])
+      const isComplete = subscribed(lags).every(({ lag }) => lag !== null)
+      const bound = lags.some(({ isUpperBound }) => isUpperBound) && { isUpperBound: true }
+      return { ...state, type, partitions: withMembers(lags, members), totalLag: totalLag(lags), isComplete, ...bound }
+    })
 })
 
 /** A partition that no member has fetched yet has no lag, which matters only if the partition has records. */

@@ -14,6 +14,7 @@ import { ErrorCode } from '@gregor/protocol'
 import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
 import { committedOffsets, offsetsByPartition } from './committed.ts'
+import { withCoordinator } from './coordinator.ts'
 import { shareStarts } from './share-offsets.ts'
 import { findShareGroup } from './state.ts'
 
@@ -54,10 +55,8 @@ export interface OffsetRequest {
   readonly partitions: readonly TopicPartition[] | undefined
 }
 
-type ClusterAccess = Pick<Session, 'cluster' | 'pause'>
-
 /** Computes the new offsets without changing anything. Partitions that have no offset to shift or copy are skipped. */
-export async function offsetChanges(session: ClusterAccess, request: OffsetRequest): Promise<OffsetChange[]> {
+export async function offsetChanges(session: Session, request: OffsetRequest): Promise<OffsetChange[]> {
   const { cluster } = session
   const wanted = await wantedOffsets(session, request)
   const starts = await offsetsAt(cluster, wanted, logPlace.earliest)
@@ -72,7 +71,7 @@ export async function offsetChanges(session: ClusterAccess, request: OffsetReque
 }
 
 /** Returns -Infinity for the start of a log and Infinity for its end. */
-async function wantedOffsets({ cluster, pause }: ClusterAccess, request: OffsetRequest): Promise<CommittedOffset[]> {
+async function wantedOffsets(session: Session, request: OffsetRequest): Promise<CommittedOffset[]> {
   const { target, committed, partitions = committed } = request
   const allAt = (offset: number) => partitions.map(({ topic, partition }) => ({ topic, partition, offset }))
   switch (target.kind) {
@@ -84,14 +83,14 @@ async function wantedOffsets({ cluster, pause }: ClusterAccess, request: OffsetR
       return allAt(target.offset)
     case 'time': {
       // In ListOffsets, negative timestamps have special meanings.
-      const responses = await listOffsets(cluster, partitions, Math.max(0, target.timestampMs))
+      const responses = await listOffsets(session.cluster, partitions, Math.max(0, target.timestampMs))
       // If no record has this timestamp or a later one, use the end of the log.
       return requireOffsets(partitions, responses).map((at) => (at.offset < 0 ? { ...at, offset: Infinity } : at))
     }
     case 'shift':
       return within(committed, partitions).map((at) => ({ ...at, offset: at.offset + target.by }))
     case 'group': {
-      const all = await offsetsOf(await cluster.coordinator(target.group, pause), target.group)
+      const all = await withCoordinator(session, target.group, (coordinator) => offsetsOf(coordinator, target.group))
       const offsets = within(all, request.partitions ?? all)
       if (offsets.length > 0) return offsets
       const message = `group ${target.group} has no offsets${all.length > 0 ? ' in these partitions' : ''} to copy`

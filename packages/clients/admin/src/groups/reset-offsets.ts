@@ -1,5 +1,6 @@
 import {
   type Cluster,
+  type Connection,
   InvalidInputError,
   KafkaError,
   partitionText,
@@ -10,6 +11,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
 import { commitOffsets, committedOffsets } from './committed.ts'
+import { withCoordinator } from './coordinator.ts'
 import { offsetChanges, offsetTarget } from './offset-target.ts'
 import { alterShareOffsets, shareStarts } from './share-offsets.ts'
 import { findShareGroup } from './state.ts'
@@ -42,18 +44,20 @@ export const resetOffsets = operation({
     partitions: s.array(s.object({ ...s.partitionFields, from: s.nullable(s.integer()), to: s.integer() }))
   }),
   async run(session, { group, target, topics, share = false, execute = false }) {
-    const { cluster, pause } = session
-    const coordinator = await cluster.coordinator(group, pause)
-    const isShare = share || (await findShareGroup(coordinator, group)) !== undefined
-    const committed = await (isShare ? shareStarts : committedOffsets)(coordinator, group)
-    const named = topics && (await namedPartitions(cluster, topics))
+    const atCoordinator = <Value>(attempt: (coordinator: Connection, id: string) => Promise<Value>) =>
+      withCoordinator(session, group, (coordinator) => attempt(coordinator, group))
+    const isShare = share || (await atCoordinator(findShareGroup)) !== undefined
+    const committed = await atCoordinator(isShare ? shareStarts : committedOffsets)
+    const named = topics && (await namedPartitions(session.cluster, topics))
     const changes = await offsetChanges(session, { target, committed, partitions: named })
     if (changes.length === 0) {
       const rest = target.kind === 'shift' ? ' to shift' : '; specify the topics to reset'
       throw new KafkaError(`group ${group} has no committed offsets${rest}`, { code: ErrorCode.GROUP_ID_NOT_FOUND })
     }
     const offsets = changes.map(({ topic, partition, to }) => ({ topic, partition, offset: to }))
-    if (execute) await (isShare ? alterShareOffsets : commitOffsets)(coordinator, group, offsets)
+    const commit = isShare ? alterShareOffsets : commitOffsets
+    // Only the commit is repeated, so that a shift is not applied to offsets that a failed attempt has already stored.
+    if (execute) await atCoordinator((coordinator) => commit(coordinator, group, offsets))
     const partitions = changes.map(({ topic, partition, from, to }) => ({ topic, partition, from, to }))
     return { group, isShare, executed: execute, partitions }
   }

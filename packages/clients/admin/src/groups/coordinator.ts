@@ -1,0 +1,17 @@
+import { type Connection, KafkaError, retry } from '@gregor/client'
+import { ErrorCode } from '@gregor/protocol'
+import type { Session } from '../session.ts'
+
+const isMoving = (error: unknown): boolean =>
+  error instanceof KafkaError &&
+  (error.code === ErrorCode.NOT_COORDINATOR || error.code === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS)
+
+/** Runs `attempt` with the group's coordinator, and repeats it while the coordinator is moving or loading its groups. */
+export function withCoordinator<Value>(
+  session: Session,
+  group: string,
+  attempt: (coordinator: Connection) => Promise<Value>
+): Promise<Value> {
+  const { cluster, pause } = session
+  return retry(session, async () => attempt(await cluster.coordinator(group, pause)), { retryIf: isMoving })
+}
