@@ -1,11 +1,10 @@
-import { once } from 'node:events'
 import { connect, createServer, type Socket } from 'node:net'
 import { freePorts } from './ports.ts'
 
 /** A TCP proxy on loopback, which stands in for a host name or a firewall. */
 export interface Gateway {
   readonly port: number
-  /** Closes all connections, and passes new ones to `port`. Without a port, new connections are closed at once. */
+  /** Resets all connections, and passes new ones to `port`. Without a port, new connections are refused. */
   switchTo(port: number | undefined): void
   close(): void
 }
@@ -23,22 +22,16 @@ export async function startGateway(): Promise<Gateway> {
     })
   }
   const server = createServer((client) => {
-    if (target === undefined) return void client.destroy()
-    const broker = connect(target, '127.0.0.1')
+    const broker = connect(target!, '127.0.0.1')
     join(client, broker)
     join(broker, client)
   })
-  await once(server.listen(port, '127.0.0.1'), 'listening')
+  // franz-go takes an orderly close of a new connection for a wrong TLS setting, and fails its buffered records.
   const switchTo = (next: number | undefined): void => {
+    for (const socket of sockets) socket.resetAndDestroy()
+    if (next === undefined) server.close()
+    else if (target === undefined) server.listen(port, '127.0.0.1')
     target = next
-    for (const socket of sockets) socket.destroy()
   }
-  return {
-    port,
-    switchTo,
-    close() {
-      switchTo(undefined)
-      server.close()
-    }
-  }
+  return { port, switchTo, close: () => switchTo(undefined) }
 }
