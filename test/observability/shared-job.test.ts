@@ -66,7 +66,8 @@ afterAll(async () => {
 }, 60_000)
 
 async function clusterIdOf({ targets }: TargetGroup): Promise<string> {
-  return (await prometheus.query(`gregor_cluster_info{instance="${targets[0]}"}`))[0]!.metric['cluster_id']!
+  const info = `gregor_cluster_info{instance="${targets[0]}"}`
+  return until('the target is scraped', async () => (await prometheus.query(info))[0]?.metric['cluster_id'])
 }
 
 describe.each([
@@ -90,12 +91,12 @@ describe.each([
   test('give each line its own name, show each broker separately, and count the brokers', async () => {
     let lines: Awaited<ReturnType<typeof readLines>> = []
     const of = (title: string) => lines.filter(({ panel }) => panel.endsWith(`/ ${title}`))
-    await until('no scrape has timed out', async () => {
+    await until('no scrape has timed out, and more than 70 panels have data', async () => {
       lines = await readLines()
-      return of('CPU').length >= brokers && of('Brokers up')[0]!.value >= brokers
+      const panels = new Set(lines.map(({ panel }) => panel)).size
+      return panels > 70 && of('CPU').length >= brokers && of('Brokers up')[0]!.value >= brokers
     })
     const names = lines.map((line) => line.name)
-    expect(new Set(lines.map(({ panel }) => panel)).size).toBeGreaterThan(70)
     expect(names.filter((one, index) => names.indexOf(one) !== index)).toEqual([])
     const ofInstances = lines.filter(({ metric }) => metric['instance'] !== undefined)
     expect(new Set(ofInstances.map(({ metric }) => metric['instance']))).toEqual(new Set(groups[name].targets))
@@ -110,7 +111,8 @@ test('each cluster has one active controller, and the application is not mistake
   const valuesOf = async (expression: string) => (await prometheus.query(expression)).map(({ value }) => value[1])
   const controllers = () => valuesOf('gregor:active_controllers{job="kubernetes-pods"}')
   await until('both clusters have a controller', async () => (await controllers()).join() === '1,1')
-  expect(await valuesOf('count(gregor_host_broker_up{job="kubernetes-pods"})')).toEqual([String(PROCESSES)])
+  const hosted = () => valuesOf('count(gregor_host_broker_up{job="kubernetes-pods"})')
+  await until('each broker of the host is counted once', async () => (await hosted()).join() === String(PROCESSES))
   expect(await valuesOf(`gregor:target{instance="${groups.application.targets[0]}"}`)).toEqual([])
 })
 
