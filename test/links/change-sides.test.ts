@@ -198,6 +198,11 @@ test('a failover reports the loss and a torn transaction, and reverse saves the 
 })
 
 test('the next manager rolls back an interrupted promotion, which can then be repeated', async () => {
+  // The promotion waits for this transaction, so it cannot finish before the manager is killed.
+  const producer = kafkaClient(east.bootstrap).producer({ transactionalId: 'slow', maxInFlightRequests: 1 })
+  await producer.connect()
+  const transaction = await producer.transaction()
+  await transaction.send({ topic: 'payments', messages: [{ value: 'open' }] })
   const interrupted = link(west, 'promote', { fence: true }).catch(() => 'interrupted')
   await until('the fence is in place', () => deniedTopics(east))
   await killBroker(west, 1)
@@ -205,6 +210,8 @@ test('the next manager rolls back an interrupted promotion, which can then be re
   expect(await interrupted).toBe('interrupted')
   await until('the fence is removed', async () => !(await deniedTopics(east)))
   expect(await statesOf(west)).toEqual(['copying', 'copying'])
+  await transaction.abort()
+  await producer.disconnect()
 
   expect((await gregor(west, 'link promote dr')).stdout).toContain('Promoted 2 topics')
   expect(await link(west, 'delete')).toMatchObject({ topics: ['orders', 'payments'], warnings: [] })

@@ -1,4 +1,5 @@
 // Copies records between two clusters while the source loses and deletes them. The tests run in order.
+import { setTimeout as pause } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals'
 import {
   Cluster,
@@ -135,6 +136,7 @@ test('saves the records that an unclean election has lost, also a large one, and
   await caughtUp()
   await killBroker(source, 1)
   await source.start(2)
+  await source.ready(60_000)
   await write('risky', values('B'))
   await caughtUp()
   expect([await read(target, 'risky'), await incidents('risky')]).toEqual([['0 a', '1 B'], ['records-diverged']])
@@ -145,6 +147,8 @@ test('saves the records that an unclean election has lost, also a large one, and
 })
 
 test('still knows a recovery point after a restart while the source is down', async () => {
+  // The recovery point of a new mirror is stored within three seconds, and no response shows when that has happened.
+  await pause(7000)
   await Promise.all([killBroker(source, 2), killBroker(source, 3), killBroker(target, 1)])
   const downMs = performance.now()
   await target.start(1)
