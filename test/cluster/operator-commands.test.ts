@@ -6,7 +6,7 @@ import { once } from 'node:events'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals'
 import { type TestCluster, killBroker, startTestCluster } from '../support/cluster.ts'
-import { kafkaClient, withAdmin } from '../support/kafka.ts'
+import { kafkaClient, sendByPartition, withAdmin } from '../support/kafka.ts'
 import { freePorts } from '../support/ports.ts'
 import { startProgram } from '../support/program.ts'
 import { type RunResult, run } from '../support/run.ts'
@@ -107,7 +107,7 @@ describe('topics and configs', () => {
     const producer = kafka.producer()
     await producer.connect()
     const messages = Array.from({ length: 10 }, (_, index) => ({ value: `${index}`, partition: index % 2 }))
-    await producer.send({ topic: 'trimmed', messages })
+    await sendByPartition(producer, { topic: 'trimmed', messages })
     await producer.disconnect()
 
     const trim = ['topics', 'trim', 'trimmed', '--before']

@@ -8,7 +8,7 @@ import { RemoveRaftVoterApi } from '@gregor/protocol/messages/remove-raft-voter'
 import { type LocalBrokerLayout, type LocalCluster, startLocalCluster } from '@gregor/server'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { type TestCluster, directoryId, killBroker, startTestCluster } from '../support/cluster.ts'
-import { inSyncReplicas, kafkaClient, withAdmin } from '../support/kafka.ts'
+import { inSyncReplicas, kafkaClient, sendByPartition, withAdmin } from '../support/kafka.ts'
 import { freePorts } from '../support/ports.ts'
 import { rawClient } from '../support/raw-client.ts'
 import { readAll } from '../support/reader.ts'
@@ -99,8 +99,8 @@ describe('a broker that lost its data directory', () => {
       await admin.createTopics({ topics: [{ topic: 'kept', numPartitions: 3, replicationFactor: 3 }] })
       const producer = kafka.producer()
       await producer.connect()
-      const messages = Array.from({ length: 60 }, (_, index) => ({ key: `k${index}`, value: String(index) }))
-      await producer.send({ topic: 'kept', acks: -1, messages })
+      const messages = Array.from({ length: 60 }, (_, index) => ({ partition: index % 3, value: String(index) }))
+      await sendByPartition(producer, { topic: 'kept', acks: -1, messages })
       await producer.disconnect()
       await killBroker(cluster, wiped.id)
       await rm(wiped.dataFolder, { recursive: true, force: true })

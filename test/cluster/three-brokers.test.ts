@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import type { Kafka } from 'kafkajs'
 import { type TestCluster, startTestCluster } from '../support/cluster.ts'
-import { inSyncReplicas, kafkaClient, withAdmin } from '../support/kafka.ts'
+import { inSyncReplicas, kafkaClient, sendByPartition, withAdmin } from '../support/kafka.ts'
 import { readAll } from '../support/reader.ts'
 import { until } from '../support/until.ts'
 
@@ -17,7 +17,7 @@ afterAll(() => cluster?.dispose(), 60_000)
 async function produce(topic: string, count: number): Promise<void> {
   const producer = kafka.producer({ idempotent: true, maxInFlightRequests: 1 })
   await producer.connect()
-  await producer.send({
+  await sendByPartition(producer, {
     topic,
     messages: Array.from({ length: count }, (_, index) => ({ key: `k${index % 5}`, value: String(index) }))
   })

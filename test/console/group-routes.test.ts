@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { Curl } from '../cluster/rest/client.ts'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { http, type HttpOptions, type HttpReply, urlOf } from '../support/http.ts'
-import { kafkaClient, withAdmin } from '../support/kafka.ts'
+import { kafkaClient, sendByPartition, withAdmin } from '../support/kafka.ts'
 import { until } from '../support/until.ts'
 import { Orders } from './support/orders.ts'
 
@@ -131,7 +131,7 @@ describe('every view of the lag', () => {
     const producer = kafkaClient(cluster.bootstrap).producer()
     await producer.connect()
     const timestamp = String(Date.now() - 20 * 3_600_000)
-    await producer.send({
+    await sendByPartition(producer, {
       topic: 'mails',
       messages: [0, 1, 2, 2].map((partition) => ({ partition, value: 'hi', timestamp }))
     })

@@ -4,7 +4,7 @@ import type { Page } from 'playwright-core'
 import { authorizer } from '../../packages/broker/kafka-api/test/support/acls.ts'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { http, urlOf } from '../support/http.ts'
-import { kafkaClient, withAdmin } from '../support/kafka.ts'
+import { kafkaClient, sendByPartition, withAdmin } from '../support/kafka.ts'
 import { until } from '../support/until.ts'
 import { consoleUrl, goTo, useBrowser } from './support/browser.ts'
 import { checkPage } from './support/check-page.ts'
@@ -57,7 +57,7 @@ beforeAll(async () => {
   const producer = kafka.producer()
   await producer.connect()
   const timestamp = String(Date.now() - 7_200_000)
-  await producer.send({
+  await sendByPartition(producer, {
     topic: 'orders',
     messages: [0, 0, 0, 1, 2].map((partition) => ({ partition, value: 'order', timestamp }))
   })

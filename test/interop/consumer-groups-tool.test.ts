@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { type TestCluster, startTestCluster } from '../support/cluster.ts'
 import { compileJava, startJava } from '../support/java.ts'
-import { fetchOffsets, kafkaClient, withAdmin } from '../support/kafka.ts'
+import { fetchOffsets, kafkaClient, sendByPartition, withAdmin } from '../support/kafka.ts'
 import { runKafkaTool } from '../support/kafka-tools.ts'
 import type { Program } from '../support/program.ts'
 import { until } from '../support/until.ts'
@@ -42,7 +42,7 @@ beforeAll(async () => {
     value: String(index),
     timestamp: String(firstMs + Math.floor(index / partitions) * hourMs)
   }))
-  await producer.send({ topic: 'orders', messages })
+  await sendByPartition(producer, { topic: 'orders', messages })
   await producer.disconnect()
   // Creates one group per protocol, each with a member that has read all records.
   for (const protocol of protocols) {

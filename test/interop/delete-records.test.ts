@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { type TestCluster, startTestCluster } from '../support/cluster.ts'
-import { kafkaClient, withAdmin } from '../support/kafka.ts'
+import { kafkaClient, sendByPartition, withAdmin } from '../support/kafka.ts'
 import { runKafkaTool } from '../support/kafka-tools.ts'
 
 let cluster: TestCluster
@@ -26,7 +26,7 @@ test('deletes records and reports the reason for each partition that fails', asy
   const producer = kafka.producer()
   await producer.connect()
   const messages = Array.from({ length: 30 }, (_, index) => ({ value: `${index}`, partition: index % 3 }))
-  await producer.send({ topic: 'orders', messages })
+  await sendByPartition(producer, { topic: 'orders', messages })
   await producer.disconnect()
 
   const partitions = [4, -1, 11].map((offset, partition) => ({ topic: 'orders', partition, offset }))

@@ -6,18 +6,18 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals'
-import kafkajs from 'kafkajs'
+import kafkajs, { type Message } from 'kafkajs'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { type Gateway, startGateway } from '../support/gateway.ts'
 import { startJava } from '../support/java.ts'
 import { type KafkaBroker, startKafkaBroker } from '../support/kafka-broker.ts'
 import { runKafkaTool } from '../support/kafka-tools.ts'
-import { fetchOffsets, kafkaClient, withAdmin } from '../support/kafka.ts'
+import { fetchOffsets, kafkaClient, sendByPartition, withAdmin } from '../support/kafka.ts'
 import { buildLeftRunning, libraries, linesOf, recordsIn, rereadAfterCommit } from '../support/left-running.ts'
 import { freePorts } from '../support/ports.ts'
 import type { Program } from '../support/program.ts'
 import { readAll } from '../support/reader.ts'
-import { runOk } from '../support/run.ts'
+import { run, runOk } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
 import { startTokenEndpoint } from '../support/token-endpoint.ts'
 import { until } from '../support/until.ts'
@@ -174,14 +174,10 @@ async function finish(client: Program, topic: string): Promise<string[]> {
   return records
 }
 
-/**
- * Writes to one partition. A kafkajs send that spans several brokers duplicates records if one broker returns a
- * retriable error, as a leader may right after a promotion, while the request to another broker is still in flight.
- */
-async function send(bootstrap: string, topic: string, partition: number, values: readonly string[]): Promise<void> {
+async function send(bootstrap: string, topic: string, messages: Message[]): Promise<void> {
   const producer = kafkaClient(bootstrap).producer()
   await producer.connect()
-  await producer.send({ topic, messages: values.map((value) => ({ value, partition })) })
+  await sendByPartition(producer, { topic, messages })
   await producer.disconnect()
 }
 
@@ -219,9 +215,8 @@ async function startWordCount(prefix: string, route: Route) {
     /** Writes 100 lines. Each has the word "every", whose count shows whether the state store is right. */
     async write(bootstrap: string): Promise<void> {
       const added = Array.from({ length: 100 }, (_, index) => `word${words.length + index}`)
-      const lines = added.map((word) => `${word} every`)
-      const halves = [lines.slice(0, 50), lines.slice(50)]
-      await Promise.all(halves.map((half, partition) => send(bootstrap, `${prefix}lines`, partition, half)))
+      const lines = added.map((word, index) => ({ value: `${word} every`, partition: index % 2 }))
+      await send(bootstrap, `${prefix}lines`, lines)
       words.push(...added)
     },
     counted: (bootstrap: string) =>
@@ -272,7 +267,9 @@ describe('a link from Apache Kafka', () => {
     await withAdmin(kafkaClient(local(kafka.port)), (admin) =>
       admin.alterConfigs({ validateOnly: false, resources: [{ type: 2, name: 'dump-table', configEntries }] })
     )
-    await command(`link create dump dump-* --source ${local(tokenPort)} --client token --no-groups`)
+    // On a busy machine, the short-lived token can expire before the command has logged in with it.
+    const creation = argumentsOf(`link create dump dump-* --source ${local(tokenPort)} --client token --no-groups`)
+    await poll('the link is created', async () => (await run(program, creation)).code === 0)
     await poll('the link has had several tokens', () => provider.forms.length > 9)
     await poll('the link has caught up', () => isCaughtUp('dump'))
     for (const partition of ['plain-0', 'plain-1', 'payments-0', 'payments-1', 'table-0'].map(
@@ -342,7 +339,11 @@ describe('a link from Apache Kafka', () => {
     const clients = libraries.map((library, index) =>
       kept(startLeftRunning(library, local(routes.FAIL.bootstrap.port), topics[index]!))
     )
-    await send(local(kafka.port), purged, 0, ['a', 'b', 'c'])
+    await send(
+      local(kafka.port),
+      purged,
+      Array.from('abc', (value) => ({ value, partition: 0 }))
+    )
     await command(
       `link create fail fail-* --source ${local(routes.LINK.bootstrap.port)} --client plain --groups fail-*`
     )

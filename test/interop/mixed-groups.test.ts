@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import kafkajs, { type Assigner, type Kafka, type PartitionAssigner } from 'kafkajs'
 import { type TestCluster, startTestCluster } from '../support/cluster.ts'
 import { compileJava, startJava } from '../support/java.ts'
-import { kafkaClient, withAdmin } from '../support/kafka.ts'
+import { kafkaClient, sendByPartition, withAdmin } from '../support/kafka.ts'
 import { type Program, startProgram } from '../support/program.ts'
 import { until } from '../support/until.ts'
 
@@ -120,7 +120,7 @@ async function produce(topic: string, round: number): Promise<string[]> {
   const producer = kafka.producer()
   await producer.connect()
   const messages = Array.from({ length: 300 }, (_, index) => ({ partition: index % 6, value: `${round}-${index}` }))
-  await producer.send({ topic, messages })
+  await sendByPartition(producer, { topic, messages })
   await producer.disconnect()
   return messages.map(({ partition, value }) => `${partition} ${value}`)
 }

@@ -4,7 +4,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { kafkaClient } from '../support/kafka.ts'
+import { kafkaClient, sendByPartition } from '../support/kafka.ts'
 import { runKafkaTools } from '../support/kafka-tools.ts'
 import { until } from '../support/until.ts'
 
@@ -40,7 +40,7 @@ test('partitions move to the brokers that the tool chose, and a reassignment can
   const value = 'x'.repeat(1_000)
   for (let sent = 0; sent < records; sent += 500) {
     const messages = Array.from({ length: 500 }, (_, index) => ({ value, partition: index % 2 }))
-    await producer.send({ topic: 'orders', messages })
+    await sendByPartition(producer, { topic: 'orders', messages })
   }
   await producer.disconnect()
 

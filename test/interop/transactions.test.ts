@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { killBroker, type TestCluster, startTestCluster } from '../support/cluster.ts'
 import { compileJava, startJava } from '../support/java.ts'
-import { kafkaClient, withAdmin } from '../support/kafka.ts'
+import { kafkaClient, sendByPartition, withAdmin } from '../support/kafka.ts'
 import { runKafkaTool } from '../support/kafka-tools.ts'
 import { type Program, startProgram } from '../support/program.ts'
 import { runOk } from '../support/run.ts'
@@ -97,8 +97,8 @@ describe('transactions', () => {
     await makeTopics('listened', 'processed')
     const producer = kafkaClient(cluster.bootstrap).producer()
     await producer.connect()
-    const messages = Array.from({ length: 500 }, (_, number) => ({ value: String(number) }))
-    await producer.send({ topic: 'listened', messages })
+    const messages = Array.from({ length: 500 }, (_, number) => ({ value: String(number), partition: number % 4 }))
+    await sendByPartition(producer, { topic: 'listened', messages })
     await producer.disconnect()
     expect(await java('Skipper', 'listened', 'processed', '500')).toEqual(['processed 450'])
   })

@@ -12,7 +12,7 @@ import {
   type TestClusterOptions
 } from '../support/cluster.ts'
 import { down, HealthWatch } from '../support/health-watch.ts'
-import { kafkaClient, withAdmin } from '../support/kafka.ts'
+import { kafkaClient, sendByPartition, withAdmin } from '../support/kafka.ts'
 import { run, type RunResult } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
@@ -56,7 +56,7 @@ async function write(): Promise<void> {
   await producer.connect()
   const messages = values.map((value, index) => ({ partition: index % 6, value }))
   try {
-    await producer.send({ topic: 'orders', acks: -1, messages })
+    await sendByPartition(producer, { topic: 'orders', acks: -1, messages })
   } finally {
     await producer.disconnect()
   }

@@ -1,4 +1,4 @@
-import kafkajs, { type Admin, type Kafka, type RetryOptions } from 'kafkajs'
+import kafkajs, { type Admin, type Kafka, type Producer, type ProducerRecord, type RetryOptions } from 'kafkajs'
 import { until } from './until.ts'
 
 const patientRetries: RetryOptions = { retries: 40, initialRetryTime: 50, maxRetryTime: 500 }
@@ -23,6 +23,17 @@ export async function withAdmin<Value>(kafka: Kafka, use: (admin: Admin) => Prom
   } finally {
     await admin.disconnect()
   }
+}
+
+/**
+ * Sends one request for each partition, or for each key if the messages name no partition. kafkajs 2.2.4 duplicates
+ * records if only some partitions of a send return a retriable error, as they may while their leaders are new.
+ */
+export async function sendByPartition(producer: Producer, record: ProducerRecord): Promise<void> {
+  const places = record.messages.map(({ partition, key }) => partition ?? key?.toString())
+  if (places.includes(undefined)) throw new Error('each message needs a partition or a key')
+  for (const place of new Set(places))
+    await producer.send({ ...record, messages: record.messages.filter((_, index) => places[index] === place) })
 }
 
 /** Returns a group's committed offsets. kafkajs does not retry this request if the coordinator is moving or loading. */

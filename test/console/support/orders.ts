@@ -4,7 +4,7 @@ import { ConsumerGroupHeartbeatApi } from '@gregor/protocol/messages/consumer-gr
 import { FindCoordinatorApi } from '@gregor/protocol/messages/find-coordinator'
 import { OffsetCommitApi } from '@gregor/protocol/messages/offset-commit'
 import type { LocalCluster } from '@gregor/server'
-import { fetchOffsets, kafkaClient, withAdmin } from '../../support/kafka.ts'
+import { fetchOffsets, kafkaClient, sendByPartition, withAdmin } from '../../support/kafka.ts'
 import { type RawClient, rawClient } from '../../support/raw-client.ts'
 import { until } from '../../support/until.ts'
 
@@ -32,7 +32,7 @@ export class Orders {
     )
     const producer = kafka.producer()
     await producer.connect()
-    await producer.send({ topic: 'orders', messages })
+    await sendByPartition(producer, { topic: 'orders', messages })
     await producer.disconnect()
     return orders
   }

@@ -14,7 +14,7 @@ type Ports = ForwardPorts & PortsOf<'logger' | 'clock' | 'scheduler' | 'metadata
  *
  * Behavior:
  * - The request is forwarded to the active controller. This broker then waits, up to the request's timeout, until its
- *   own metadata shows live leaders for the topics. The client can therefore use the topics immediately.
+ *   own metadata shows live leaders for the topics. Other brokers may still return retriable errors for them.
  *
  * Version notes:
  * - v4: -1 for the default partitions and replicas (KIP-464); v5: resulting configs (KIP-525); v7: topic ids
