@@ -198,7 +198,7 @@ export const logKeys = configKeys({
   'log.retention.check.interval.ms': longKey({
     defaultValue: 300_000,
     min: 1,
-    doc: 'How often old segments are deleted.'
+    doc: 'How often old segments are deleted. The first check runs one interval after the start, or sooner if disk space is low.'
   }),
   'log.retention.hours': intKey({
     defaultValue: 168,
