@@ -4,11 +4,14 @@ import { type Server, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals'
+import { portProblem } from '@gregor/server'
 import { type TestCluster, startTestCluster } from '../support/cluster.ts'
 import { loneNode, writeProperties } from '../support/lone-node.ts'
 import { freePortRange, freePorts } from '../support/ports.ts'
+import { startProgram } from '../support/program.ts'
 import { run } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
+import { until } from '../support/until.ts'
 
 const program = join(repository, 'node_modules/.bin/gregor')
 const gregor = (...args: string[]) => run(program, args, { timeoutMs: 20_000 })
@@ -99,4 +102,30 @@ describe('gregor dev', () => {
     const pids = await Promise.all([1, 2, 3].map((id) => readFile(join(data, `broker-${id}`, 'pid'), 'utf8')))
     for (const pid of pids) expect(() => process.kill(Number(pid), 0)).toThrow('ESRCH')
   }, 120_000)
+
+  test.each([
+    ['its terminal is closed', ''],
+    ['its terminal is closed while the output goes to a pipe', '| cat']
+  ])(
+    'stops the broker when %s',
+    async (_, pipe) => {
+      const data = await mkdtemp(join(directory, 'terminal-'))
+      const [port, rpc, admin] = await freePorts(3)
+      const command = `'${program}' dev --brokers 1 --data '${data}' --port ${port} --rpc-port ${rpc} --admin-port ${admin}`
+      // `script` runs the command in a terminal, which closes when `script` is killed.
+      const terminal = startProgram('script', ['--quiet', '--flush', '--command', `${command} ${pipe}`, '/dev/null'])
+      try {
+        await until('the cluster is up', () => terminal.lines.some((line) => line.includes('Gregor is up')), 60_000)
+      } finally {
+        await terminal.kill()
+      }
+      const isFree = async () => (await portProblem('127.0.0.1', port!)) === undefined
+      await until('the port is free', isFree, 40_000).catch(async (error: unknown) => {
+        process.kill(Number(await readFile(join(data, 'broker-1', 'pid'), 'utf8')))
+        throw error
+      })
+      expect(await isFree()).toBe(true)
+    },
+    120_000
+  )
 })

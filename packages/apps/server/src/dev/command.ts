@@ -52,6 +52,10 @@ export async function runDevCluster(options: DevOptions, print: (line: string) =
     environment: { GREGOR_LOG_FORMAT: 'json', NODE_EXTRA_CA_CERTS: undefined }
   }).catch((error: unknown) => print(`The cluster did not start: ${asError(error).message}.`))
   if (cluster === undefined) return 1
+  // The brokers have their own process groups, so they would outlive a crash of this process.
+  process.once('exit', () => {
+    for (const { id } of layout.brokers) cluster.process(id).signal('SIGTERM')
+  })
   for (const { id } of layout.brokers) {
     void keepRunning(cluster, id, stopping, (line) => report(id, line))
   }
@@ -141,6 +145,8 @@ function binDirectory(): string {
 function abortedBySignals(): AbortController {
   const controller = new AbortController()
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => controller.abort())
+  // Closing the terminal sends SIGHUP, possibly twice, but not to the brokers.
+  if ([0, 1, 2].some((descriptor) => isatty(descriptor))) process.on('SIGHUP', () => controller.abort())
   return controller
 }
 
