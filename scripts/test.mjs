@@ -42,6 +42,8 @@ const suites = {
   search: { config: { testMatch: searches() } },
   /** Tests links between two clusters of real processes. */
   links: { config: { testTimeout: 120_000 } },
+  /** Tests SQL and the job runner on clusters of real processes. */
+  sql: { config: { testTimeout: 120_000 } },
   /** Kills brokers under load. */
   chaos: { config: { ...oneByOne, testTimeout: 180_000 } },
   /**

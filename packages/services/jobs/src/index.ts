@@ -1,0 +1,2 @@
+export type * from './job.ts'
+export type * from './task.ts'

@@ -1,0 +1,31 @@
+import type { ClientContext } from '@gregor/client'
+import type { JobDefinition } from './job.ts'
+
+/** What a child process can ask of its broker. Kafka requests are made on behalf of the owner or the HTTP caller. */
+export interface ChildContext extends ClientContext {
+  /** Calls a handler that the broker registered for this process. The input and the result are JSON values. */
+  readonly call: (method: string, input: unknown) => Promise<unknown>
+}
+
+export interface TaskReport {
+  readonly phase: 'restoring' | 'running'
+  /** Figures that the job's status shows, such as the size of its state. */
+  readonly details: Readonly<Record<string, string | number | null>>
+}
+
+/** `stopping` aborts when the task must end, for example because the job was paused or moves to another broker. */
+export interface TaskContext<Config = unknown> extends ChildContext {
+  readonly job: JobDefinition<Config>
+  /** From 0 to `job.taskCount - 1`. */
+  readonly task: number
+  /** The runner grants the owner the use of these three resources. */
+  readonly transactionalId: string
+  readonly groupId: string
+  readonly stateTopic: string
+  /** A cache directory that outlives the process. The runner removes it when the job is deleted. */
+  readonly directory: string
+  readonly report: (report: TaskReport) => void
+}
+
+/** Runs until `context.stopping` aborts. If it rejects, the runner shows the message and starts the task again. */
+export type RunTask<Config = unknown> = (context: TaskContext<Config>) => Promise<void>

@@ -1,0 +1,61 @@
+import type { Column } from '../../engine/database.ts'
+import type { TableDefinition } from '../../tables/table.ts'
+
+/** A table with one row: `previous_watermark` and `watermark`. Both are TIMESTAMPs that start at `-infinity`. */
+export const STEP_TIMES = 'step_times'
+
+export interface PlanInput {
+  readonly table: TableDefinition
+  /** The task creates this table with `columns`, and fills it with the accepted records before each step. */
+  readonly stepTable: string
+  /** The value and metadata columns that the plan reads. They always include `_partition`, `_offset` and `_timestamp`. */
+  readonly columns: readonly Column[]
+  /** An input with the role `table` also gets tombstones, and is read to its end before any stream begins. */
+  readonly role: 'stream' | 'table'
+  /** A TIMESTAMP expression over `columns`. Only inputs that have one determine the watermark. */
+  readonly eventTime?: string
+  /** A condition over `columns` and `previous_watermark`. The task rejects the matching records as late. */
+  readonly isLate?: string
+}
+
+export interface StateTable {
+  /** This name and the order of the columns are part of the format of the state topic. */
+  readonly name: string
+  readonly columns: readonly Column[]
+  /** The names of the columns that identify a row. Their values may be NULL. */
+  readonly key: readonly string[]
+  /** A table with the key columns. A step adds the key of each row that it inserts, updates or deletes. */
+  readonly changedKeys: string
+}
+
+export interface PlanOutput {
+  readonly columns: readonly Column[]
+  /** The names of the columns that identify a row of a view. Empty for a stream, and for a view with a single row. */
+  readonly key: readonly string[]
+  /**
+   * Selects the results of the step that has just run: `columns`, followed by `__deleted` (BOOLEAN), `__timestamp`
+   * (TIMESTAMP or NULL) and `__key` (VARCHAR or NULL; the key of the source record). A view returns each key at most once.
+   */
+  readonly select: string
+}
+
+/** The SQL that keeps a continuous query current. It is derived from the query's text whenever a task starts. */
+export interface Plan {
+  /** A short description, such as `aggregate in tumbling windows`. */
+  readonly shape: string
+  readonly inputs: readonly PlanInput[]
+  /** The task creates, saves and restores these tables. */
+  readonly state: readonly StateTable[]
+  /** Creates temporary working tables. It runs once per process, after the task has created the other tables. */
+  readonly setup: readonly string[]
+  /** The statements of one step. They also run without new records if the watermark has advanced. */
+  readonly step: readonly string[]
+  readonly output: PlanOutput
+}
+
+export interface QueryText {
+  readonly kind: 'stream' | 'view'
+  readonly select: string
+  /** How long a join without a time bound keeps its rows. */
+  readonly retentionMs?: number
+}

@@ -1,0 +1,44 @@
+import type { Column } from './engine/database.ts'
+import type { SqlErrorKind } from './sql-error.ts'
+
+export interface QueryProgress {
+  readonly recordsRead: number
+  readonly bytesRead: number
+  /** An upper bound, from the offsets at the start of the query. */
+  readonly recordsTotal: number
+}
+
+export interface QuerySummary {
+  readonly rows: number
+  readonly recordsRead: number
+  readonly bytesRead: number
+  /** Records that could not be decoded, or that have a value of the wrong type. */
+  readonly badRecords: number
+  /** Sentences for the user, such as where the first bad record is. */
+  readonly warnings: readonly string[]
+  /** What a statement without rows has done, such as "Created the stream big_bids." */
+  readonly message?: string
+  readonly elapsedMs: number
+}
+
+export interface QueryFailure {
+  readonly kind: SqlErrorKind
+  readonly message: string
+  /** Both start at 1. */
+  readonly line?: number
+  readonly column?: number
+}
+
+/**
+ * One line of the response to `POST /v1/sql`. The last line is always `end` or `error`. Numbers keep all their digits,
+ * so a reader must not round them to doubles.
+ */
+export type ResponseLine =
+  /** With `follow=true`, `key` is set if a row replaces the earlier row that has the same values in these columns. */
+  | { readonly columns: readonly Column[]; readonly key?: readonly string[] }
+  | { readonly row: readonly unknown[] }
+  /** Only with `follow=true`: the row with this key has left the result. Columns outside the key may be null. */
+  | { readonly deleted: readonly unknown[] }
+  | { readonly progress: QueryProgress }
+  | { readonly end: QuerySummary }
+  | { readonly error: QueryFailure }
