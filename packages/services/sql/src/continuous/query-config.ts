@@ -1,0 +1,65 @@
+import type { Column } from '../engine/database.ts'
+import type { TableDefinition } from '../tables/table.ts'
+import type { QueryText } from './plan/plan.ts'
+
+export const SQL_JOB_KIND = 'sql'
+
+export type QueryKind = QueryText['kind']
+
+/** The options of the WITH clause. An option that the statement does not set is absent. */
+export interface QueryOptions {
+  readonly latenessMs?: number
+  readonly idleMs?: number | 'never'
+  readonly retentionMs?: number
+  readonly partitions?: number
+  readonly format?: 'json' | 'json_schema'
+  readonly start?: 'earliest' | 'latest'
+  readonly tasks?: number
+}
+
+export const DEFAULT_LATENESS_MS = 5000
+export const DEFAULT_IDLE_MS = 10_000
+
+/** An input topic as it was when the query was created or last replaced. */
+export interface InputStart {
+  readonly topic: string
+  readonly topicId: string
+  /** The query reads nothing before these offsets, which are indexed by partition. */
+  readonly offsets: readonly number[]
+}
+
+export interface QueryOutput {
+  readonly columns: readonly Column[]
+  /** The columns that make up the record key of a view. */
+  readonly key: readonly string[]
+  /** The query ignores partitions that are added later, so that a key never moves. */
+  readonly partitions: number
+  /** Set if the values are framed with the id of a registered schema. */
+  readonly schemaId?: number
+}
+
+/** The `config` of a job of the kind `sql`. It is stored in the jobs topic. */
+export interface QueryConfig {
+  readonly version: 1
+  readonly kind: QueryKind
+  readonly select: string
+  readonly options: QueryOptions
+  readonly tables: readonly TableDefinition[]
+  /** Identifies the saved state and offsets. It changes when CREATE OR REPLACE computes the result anew. */
+  readonly computation: string
+  readonly hasState: boolean
+  /** In the order of the plan's inputs. */
+  readonly starts: readonly InputStart[]
+  readonly output: QueryOutput
+}
+
+export const rejectedTopicOf = (name: string): string => `${name}.rejected`
+
+export const queryTextOf = ({
+  kind,
+  select,
+  options: { retentionMs }
+}: Pick<QueryConfig, 'kind' | 'select' | 'options'>): QueryText =>
+  retentionMs === undefined ? { kind, select } : { kind, select, retentionMs }
+
+export const kindText = (kind: QueryKind): string => (kind === 'view' ? 'materialized view' : 'stream')
