@@ -1,5 +1,7 @@
 import type { Session } from '@gregor/admin'
+import type { HostPort } from '@gregor/base'
 import type { Permission } from '@gregor/kafka-api'
+import type { Link, LinkHandlers } from './acting/link.ts'
 import type { WholeResponse } from './response.ts'
 import type { Headers, Method } from './message.ts'
 
@@ -36,6 +38,11 @@ export interface Caller {
   changed(change: { readonly operation: string; readonly resource: string; readonly details?: string }): void
   /** The session's Kafka requests use the caller's permissions and quotas. Close the session after use. */
   openSession(options?: { readonly clientId?: string; readonly timeoutMs?: number }): OpenSession
+  /**
+   * Opens a connection for encoded Kafka requests, with the caller's permissions and quotas. Without an address, it
+   * connects to this broker. Throws a KafkaError if no broker has the address.
+   */
+  openLink(address: HostPort | undefined, clientId: string, handlers: LinkHandlers): Link
   /** Calls a route on any broker, including this one. Fails with 503 if that broker does not respond. */
   askBroker(broker: number, question: BrokerRequest): Promise<WholeResponse>
 }

@@ -1,2 +1,6 @@
+export type { CallHandlers, RemoteError } from './bridge/channel.ts'
+export { type Child, ChildExitError, type ChildOptions } from './child-process.ts'
+export { startChild } from './io/start-child.ts'
 export type * from './job.ts'
+export type * from './job-kind.ts'
 export type * from './task.ts'

@@ -3,8 +3,8 @@ import type { JobDefinition } from './job.ts'
 
 /** What a child process can ask of its broker. Kafka requests are made on behalf of the owner or the HTTP caller. */
 export interface ChildContext extends ClientContext {
-  /** Calls a handler that the broker registered for this process. The input and the result are JSON values. */
-  readonly call: (method: string, input: unknown) => Promise<unknown>
+  /** Calls a handler that the broker registered for this process. Input and result are bytes, strings or JSON. */
+  readonly call: (method: string, input?: unknown) => Promise<unknown>
 }
 
 export interface TaskReport {
@@ -22,8 +22,11 @@ export interface TaskContext<Config = unknown> extends ChildContext {
   readonly transactionalId: string
   readonly groupId: string
   readonly stateTopic: string
+  /** Creates `stateTopic` unless it exists. The topic is compacted and has one partition. */
+  readonly createStateTopic: () => Promise<void>
   /** A cache directory that outlives the process. The runner removes it when the job is deleted. */
   readonly directory: string
+  /** The job's state is `starting` until each task has reported. */
   readonly report: (report: TaskReport) => void
 }
 

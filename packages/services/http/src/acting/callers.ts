@@ -42,6 +42,8 @@ export class Callers {
         ...this.#sessions.open({ ...client, clientId }, timeoutMs),
         audit: changed
       }),
+      openLink: (address, clientId, handlers) =>
+        relay.link(this.#sessions.brokerAt(address), { ...client, clientId }, handlers),
       askBroker: (id, question) => relay.ask(id, client, question)
     }
   }

@@ -3,7 +3,8 @@ import { type Encode, KafkaError, type Wire } from '@gregor/client'
 import { frameOf, type Link, type LinkHandlers } from './link.ts'
 
 interface LinkWireOptions {
-  readonly broker: number
+  /** The id or the address of the broker, for error messages. */
+  readonly broker: number | string
   readonly clientId: string
   readonly timeoutMs: number
   readonly scheduler: Scheduler

@@ -62,7 +62,7 @@ export class Sessions {
 
   async #dial(address: HostPort, client: Client, timeoutMs: number): Promise<Connection> {
     const { node, relay } = this.#ports
-    const broker = address === here ? node.nodeId : this.#brokerAt(address)
+    const broker = this.brokerAt(address)
     const open = (handlers: LinkHandlers): Link => relay.link(broker, client, handlers)
     const wire = new LinkWire({ broker, clientId: client.clientId, timeoutMs, scheduler: node.scheduler, open })
     try {
@@ -76,7 +76,8 @@ export class Sessions {
   }
 
   /** Prefers unfenced brokers, because a new broker may have reused the address of a stopped broker. */
-  #brokerAt(address: HostPort): BrokerId {
+  brokerAt(address = here): BrokerId {
+    if (address === here) return this.#ports.node.nodeId
     const there = [...this.#ports.node.metadata.image.brokers.values()].filter(({ endpoints }) =>
       endpoints.some(({ host, port }) => host === address.host && port === address.port)
     )

@@ -1,0 +1,13 @@
+import type { JobStart } from '../runner/job-calls.ts'
+import { runTasks } from '../runner/run-tasks.ts'
+import type { RunTask } from '../task.ts'
+import { connectToBroker } from './connect-to-broker.ts'
+
+/** The entry file of a job kind calls this function. */
+export function serveJob<Config>(run: RunTask<Config>): void {
+  const stop = new AbortController()
+  const bridge = connectToBroker({
+    run: (start: JobStart): Promise<void> => runTasks(start, { run: run as RunTask, bridge, stop }),
+    stop: () => stop.abort()
+  })
+}

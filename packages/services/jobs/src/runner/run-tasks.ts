@@ -1,0 +1,25 @@
+import type { ChildContext, RunTask } from '../task.ts'
+import type { JobStart, ReportCall } from './job-calls.ts'
+
+interface TaskPorts {
+  readonly run: RunTask
+  readonly bridge: { readonly openContext: (stopping: AbortSignal) => ChildContext }
+  readonly stop: AbortController
+}
+
+/** Runs a job's tasks in the child process. Rejects as soon as one task fails. The broker then ends the process. */
+export async function runTasks({ job, tasks }: JobStart, { run, bridge, stop }: TaskPorts): Promise<void> {
+  await Promise.all(
+    tasks.map(async (names) => {
+      const context = bridge.openContext(stop.signal)
+      await run({
+        ...context,
+        ...names,
+        job,
+        report: (report) => void context.call('report', { ...report, task: names.task } satisfies ReportCall),
+        createStateTopic: async () => void (await context.call('createStateTopic'))
+      })
+      if (!stop.signal.aborted) throw new Error(`Task ${names.task} ended although it was not asked to stop.`)
+    })
+  )
+}
