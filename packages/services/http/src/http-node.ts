@@ -30,6 +30,8 @@ export interface HttpNode {
   readonly recordsIn: () => number
   /** The maximum number of concurrent HTTP connections. */
   readonly connectionsMax: number
+  /** Services keep files that can be rebuilt in subdirectories of this directory, which may not exist yet. */
+  readonly cacheDirectory: string
   /** The broker's memory budget. Request bodies and unsent responses are already counted against it. */
   readonly memory: BrokerMemory
   /** The caller that represents the broker itself. It has all permissions. */

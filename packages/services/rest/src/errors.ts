@@ -11,6 +11,7 @@ export const RestCode = {
   noTopic: 40401,
   noPartition: 40402,
   noInstance: 40403,
+  noKey: 40404,
   notAcceptable: 406,
   otherFormat: 40601,
   registryFailed: 40801,

@@ -1,9 +1,8 @@
 import { connectionFor, requestName, type Resource, resourceText } from '@gregor/admin/configs'
 import { checked } from '@gregor/client'
-import { HttpError, type HttpRequest, type Permission, permissions } from '@gregor/http'
+import { HttpError, type HttpRequest, type Permission, permissions, configSourcesOf } from '@gregor/http'
 import { isCopiedConfig, isReadOnly, linkOf, mirrorOf } from '@gregor/metadata'
 import { DescribeConfigsApi } from '@gregor/protocol/messages/describe-configs'
-import { sourcesOf } from '../topics/topic-of.ts'
 import type { ConfigList, ConfigRow } from './responses.ts'
 import { configRow } from './rows.ts'
 
@@ -47,6 +46,6 @@ export async function configRows(request: HttpRequest, keys: readonly string[] |
   })
   const { errorCode, errorMessage, configs } = results[0]!
   checked(errorCode, resourceText(resource), errorMessage)
-  const sources = sourcesOf(request.node)
+  const sources = configSourcesOf(request.node)
   return configs.map((config) => configRow(resource, config, sources)).toSorted((a, b) => (a.key < b.key ? -1 : 1))
 }

@@ -1,10 +1,10 @@
 import { allTopicKeys, ConfigResourceType, resolveTopicConfig } from '@gregor/config'
-import { type HttpRequest, permissions } from '@gregor/http'
+import { type HttpRequest, permissions, topicConfigOf, configSourcesOf } from '@gregor/http'
 import type { TopicImage } from '@gregor/metadata'
 import { extentsOf } from '../topics/extents.ts'
 import { offsetsAt } from '../topics/offsets.ts'
 import { tieredSizes } from '../topics/tier.ts'
-import { configOf, sourcesOf, topicOf } from '../topics/topic-of.ts'
+import { topicOf } from '../topics/topic-of.ts'
 import type { ConfigEdit, ConfigEffect } from './responses.ts'
 import { effectsOf, type PartitionFacts } from './effects.ts'
 
@@ -19,9 +19,9 @@ export async function foreseeTopic(
   const overrides = new Map(image.configOverrides(ConfigResourceType.topic, name))
   if (to === null) overrides.delete(key)
   else overrides.set(key, to)
-  const after = resolveTopicConfig(overrides, sourcesOf(node))
+  const after = resolveTopicConfig(overrides, configSourcesOf(node))
   return effectsOf({
-    before: configOf(node, name),
+    before: topicConfigOf(node, name),
     after,
     partitions: await measure(request, topic, after['retention.ms']),
     checkEveryMs: node.config.values['log.retention.check.interval.ms']
@@ -34,7 +34,9 @@ async function measure(
   retentionMs: number
 ): Promise<PartitionFacts[]> {
   const { starts, ends, sizes } = await extentsOf(request, partitions)
-  const tiered = configOf(request.node, name)['remote.storage.enable'] ? await tieredSizes(request, name) : undefined
+  const tiered = topicConfigOf(request.node, name)['remote.storage.enable']
+    ? await tieredSizes(request, name)
+    : undefined
   const oldestMs = Math.max(0, Math.floor(request.node.clock.wallMs() - retentionMs))
   const kept = retentionMs < 0 ? starts : await offsetsAt(request.session.cluster, partitions, oldestMs)
   return partitions.map((partition) => {

@@ -1,7 +1,6 @@
 import { firstTimestamp, type PartitionLag, withLagSeconds } from '@gregor/admin/groups'
 import type { FetchedRecords } from '@gregor/client'
-import { type HttpRequest, type Part, permissions } from '@gregor/http'
-import { configOf } from '../topics/topic-of.ts'
+import { type HttpRequest, type Part, permissions, topicConfigOf } from '@gregor/http'
 import { RecordTimes } from './record-times.ts'
 
 /** Each read fetches an entire batch, possibly from disk. Reads that exceed these limits are left for later calls. */
@@ -15,7 +14,7 @@ export const timingBy = (timeOf: Timing['timeOf']): Timing => ({
   open: (node) =>
     new RecordTimes({
       idOf: (topic) => node.metadata.image.topicByName(topic)?.id,
-      isCompacted: (topic) => configOf(node, topic)['cleanup.policy'].includes('compact'),
+      isCompacted: (topic) => topicConfigOf(node, topic)['cleanup.policy'].includes('compact'),
       nowMs: () => node.clock.monotonicMs()
     })
 })

@@ -1,10 +1,10 @@
 import * as s from '@gregor/admin/schema'
-import { HttpError, type HttpRequest, permissions } from '@gregor/http'
+import { HttpError, type HttpRequest, permissions, topicConfigOf } from '@gregor/http'
 import { registryOf, type ResolvedSchema } from '@gregor/registry'
 import { writeRecords } from '@gregor/rest'
 import { framePayload, type Payload, readPayload, schemaHeaders, type SchemaSource } from '@gregor/schemas'
 import { bodyOf, long, longText } from '../input.ts'
-import { configOf, topicOf } from '../topics/topic-of.ts'
+import { topicOf } from '../topics/topic-of.ts'
 import type { RecordPlace } from './responses.ts'
 import { encodeText } from './encode.ts'
 
@@ -47,7 +47,7 @@ interface SideDraft {
 
 export async function writeRecord(request: HttpRequest): Promise<RecordPlace> {
   const { name } = topicOf(request, permissions.topic.write)
-  const fields = await bodyOf(request, input, configOf(request.node, name)['max.message.bytes'] + BODY_SPARE_BYTES)
+  const fields = await bodyOf(request, input, topicConfigOf(request.node, name)['max.message.bytes'] + BODY_SPARE_BYTES)
   const { partition: chosen, timestamp } = fields
   const record: NewRecord = {
     key: null,

@@ -1,5 +1,5 @@
 import { brokerValues } from '@gregor/config'
-import { type HttpRequest, permissions } from '@gregor/http'
+import { type HttpRequest, permissions, topicConfigOf } from '@gregor/http'
 import {
   forwardingOf,
   isReadOnly,
@@ -13,7 +13,7 @@ import type { LocalNode } from '../vitals/vitals.ts'
 import type { TopicList, TopicPartitionRow, TopicPartitions, TopicRow, TopicSummary } from './responses.ts'
 import { extentsOf } from './extents.ts'
 import { gapsOf } from './gaps.ts'
-import { configOf, topicOf } from './topic-of.ts'
+import { topicOf } from './topic-of.ts'
 import { isInternal } from './internal.ts'
 
 const worstFirst = ['offline', 'underMinIsr', 'underReplicated'] as const
@@ -61,7 +61,7 @@ export async function describeTopic(request: HttpRequest, local: LocalNode): Pro
   const topic = topicOf(request, permissions.topic.describe)
   const lacks = (operation: keyof typeof permissions.topic) =>
     request.caller.lacks(permissions.topic[operation], topic.name)
-  const config = configOf(request.node, topic.name)
+  const config = topicConfigOf(request.node, topic.name)
   const values = brokerValues(request.node.metadata.image, request.node.nodeId, request.node.config)
   const keeps = { policy: config['cleanup.policy'], ms: config['retention.ms'], bytes: config['retention.bytes'] }
   return {

@@ -1,10 +1,3 @@
-import {
-  type BrokerConfigSources,
-  brokerConfigSources,
-  ConfigResourceType,
-  resolveTopicConfig,
-  type TopicConfigValues
-} from '@gregor/config'
 import { HttpError, type HttpNode, type HttpRequest, type Permission } from '@gregor/http'
 import type { PartitionImage, TopicImage } from '@gregor/metadata'
 
@@ -18,10 +11,3 @@ export function topicOf(request: HttpRequest, permission: Permission, name = req
 
 export const allPartitions = ({ metadata }: HttpNode): PartitionImage[] =>
   [...metadata.image.topics.values()].flatMap(({ partitions }) => partitions)
-
-export const sourcesOf = ({ metadata, nodeId, config }: HttpNode): BrokerConfigSources =>
-  brokerConfigSources(metadata.image, nodeId, config)
-
-export function configOf(node: HttpNode, topic: string): TopicConfigValues {
-  return resolveTopicConfig(node.metadata.image.configOverrides(ConfigResourceType.topic, topic), sourcesOf(node))
-}

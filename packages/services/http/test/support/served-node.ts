@@ -36,7 +36,8 @@ export async function serve(
       version: '1.2.3',
       config: harness.config,
       recordsIn: () => 0,
-      connectionsMax: 50
+      connectionsMax: 50,
+      cacheDirectory: '/cache'
     },
     broker: harness.listen().inside(),
     listeners: [{ name: 'PLAINTEXT', address: '', clientAuth: undefined, sasl: options.sasl }],

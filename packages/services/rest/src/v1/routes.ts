@@ -1,4 +1,5 @@
 import type { Route } from '@gregor/http'
+import { lookUpKey } from '../tables/look-up.ts'
 import { commitEvent } from './commit.ts'
 import { readTopic } from './read.ts'
 import { writeTopic } from './write.ts'
@@ -25,5 +26,12 @@ export const v1Routes: readonly Route[] = [
     doc: 'Takes the offsets from an event id and commits them for the consumer group.',
     permission: 'Read on the topic and the group',
     handle: commitEvent
+  },
+  {
+    method: 'GET',
+    path: '/v1/tables/{topic}/{key}',
+    doc: 'Returns the last record with this key from a compacted topic.',
+    permission: 'Read on the topic',
+    handle: lookUpKey
   }
 ]

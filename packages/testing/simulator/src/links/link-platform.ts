@@ -28,7 +28,13 @@ export function dialFrom(process: SimProcess, connections: ClientConnections, ti
 export function linkPlatform(process: SimProcess, connections: ClientConnections): Partial<Platform> {
   return {
     openHttp: async (parts) => {
-      const node = { ...parts.node, version: 'simulated', connectionsMax: 0, recordsIn: () => 0 }
+      const node = {
+        ...parts.node,
+        version: 'simulated',
+        cacheDirectory: '/cache',
+        connectionsMax: 0,
+        recordsIn: () => 0
+      }
       const listeners = [{ name: 'PLAINTEXT', address: process.name, clientAuth: undefined, sasl: undefined }]
       const service = new HttpService({ ...parts, node, listeners, streamsMax: 0, loadRoutes: async () => [] })
       return { service, serve: (exchange) => serveRequest(service, exchange) }

@@ -1,4 +1,5 @@
 import { lookup } from 'node:dns/promises'
+import { join } from 'node:path'
 import { isAnyHost } from '@gregor/base'
 import { HttpService, type KafkaListener, serveRequest } from '@gregor/http/server'
 import type { NodeConfig } from '../../config/node-config.ts'
@@ -25,9 +26,10 @@ export async function openHttp(parts: HttpParts, { config, tls, ...wiring }: Sur
     sasl: config.sasl.listeners.get(name)
   }))
   const connectionsMax = httpConnectionsMax(openFilesLimit())
+  const cacheDirectory = join(config.metadataDir, 'cache')
   const service: HttpService = new HttpService({
     ...parts,
-    node: { ...parts.node, version, connectionsMax, recordsIn: () => wiring.recorder().recordsIn },
+    node: { ...parts.node, version, connectionsMax, cacheDirectory, recordsIn: () => wiring.recorder().recordsIn },
     listeners: await Promise.all(listeners),
     streamsMax: Math.min(STREAMS_MAX, Math.floor(connectionsMax / 2)),
     // Routes are loaded lazily, because a broker that only handles relayed Kafka requests does not need them.

@@ -1,4 +1,4 @@
-import { booleanKey, configKeys, intKey, listKey, optional, stringKey } from '../../config-key.ts'
+import { booleanKey, configKeys, intKey, listKey, longKey, optional, stringKey } from '../../config-key.ts'
 import { securityProtocols } from '../../security-protocol.ts'
 
 export const PROCESSES_MAX = 100
@@ -127,6 +127,12 @@ export const nodeKeys = configKeys({
     defaultValue: false,
     own: true,
     doc: 'Whether the console and the admin API (/admin/v1) reject all changes. The other HTTP routes, the schema registry and Kafka clients are not affected.'
+  }),
+  'gregor.tables.max.bytes': longKey({
+    defaultValue: 4 * 1024 ** 3,
+    min: 1024 ** 2,
+    own: true,
+    doc: 'The disk space that this broker may use for the compacted topics that it serves by key (/v1/tables). Lookups in a topic that does not fit fail.'
   }),
   'metrics.partitions.max': intKey({
     defaultValue: 1_000,

@@ -1,0 +1,106 @@
+/** The offsets that a partition's leader reported. */
+export interface LogRange {
+  readonly start: number
+  /** The last stable offset. */
+  readonly end: number
+}
+
+interface PartitionProgress {
+  /** The store contains all records before this offset. */
+  position: number
+  start: number
+  /** The store contains all records that were committed before this time. */
+  completeAsOfMs: number
+  /** The end offsets that the position has not reached yet, oldest first. */
+  targets: { readonly end: number; readonly asOfMs: number }[]
+  isReachable: boolean
+}
+
+export interface ProgressSnapshot {
+  readonly positionOf: (partition: number) => number
+  /**
+   * True if a lookup reflects all records that were committed before the given time. `found` is the partition in which
+   * the key was found. Other partitions are ignored while they have no leader, because otherwise one offline partition
+   * would make the whole table unavailable.
+   */
+  readonly covers: (found: number | undefined) => boolean
+}
+
+/** While a table loads, only its first target and its latest targets matter. */
+const TARGETS_MAX = 16
+
+/** Tracks how current each partition of a table is, by comparing its position with the leader's end offset. */
+export class Progress {
+  readonly #partitions: PartitionProgress[] = []
+
+  get partitionCount(): number {
+    return this.#partitions.length
+  }
+
+  /** The number of offsets between the positions and the last known end offsets. */
+  get lag(): number {
+    return this.#partitions.reduce(
+      (sum, { position, targets }) => sum + (targets.at(-1)?.end ?? position) - position,
+      0
+    )
+  }
+
+  /** True until every partition that has a leader has been read to its end once. */
+  get isLoading(): boolean {
+    return this.#partitions.some(({ completeAsOfMs, isReachable }) => isReachable && completeAsOfMs === -Infinity)
+  }
+
+  get unreachable(): number[] {
+    return this.#partitions.flatMap(({ isReachable }, partition) => (isReachable ? [] : [partition]))
+  }
+
+  grow(partitionCount: number): void {
+    while (this.#partitions.length < partitionCount)
+      this.#partitions.push({ position: 0, start: 0, completeAsOfMs: -Infinity, targets: [], isReachable: true })
+  }
+
+  /** True if retention or DeleteRecords has removed the record. */
+  isDeleted({ partition, offset }: { readonly partition: number; readonly offset: number }): boolean {
+    return offset < this.#partitions[partition]!.start
+  }
+
+  /** True if a partition that had been read to its end has not been confirmed as current since `sinceMs`. */
+  isStalled(sinceMs: number): boolean {
+    return this.#partitions.some(({ completeAsOfMs }) => completeAsOfMs > -Infinity && completeAsOfMs < sinceMs)
+  }
+
+  advance(partition: number, position: number): void {
+    const progress = this.#partitions[partition]!
+    progress.position = position
+    while (progress.targets[0] !== undefined && progress.targets[0].end <= position)
+      progress.completeAsOfMs = progress.targets.shift()!.asOfMs
+  }
+
+  /** `asOfMs` is the time at which the leader was asked. `range` is undefined if the leader did not respond. */
+  checked(partition: number, range: LogRange | undefined, asOfMs: number): void {
+    const progress = this.#partitions[partition]!
+    progress.isReachable = range !== undefined
+    if (range === undefined) return
+    progress.start = Math.max(progress.start, range.start)
+    if (progress.targets.length === TARGETS_MAX) progress.targets.pop()
+    progress.targets.push({ end: range.end, asOfMs })
+    this.advance(partition, progress.position)
+  }
+
+  /** True if some partition needs a new end offset before it can be complete as of `sinceMs`. */
+  needsCheck(sinceMs: number): boolean {
+    return this.#partitions.some(({ completeAsOfMs, targets }) => (targets.at(-1)?.asOfMs ?? completeAsOfMs) < sinceMs)
+  }
+
+  snapshot(sinceMs: number): ProgressSnapshot {
+    const positions = this.#partitions.map(({ position }) => position)
+    const behind = this.#partitions.flatMap(({ completeAsOfMs, isReachable }, partition) =>
+      completeAsOfMs >= sinceMs ? [] : [{ partition, isReachable }]
+    )
+    return {
+      positionOf: (partition) => positions[partition] ?? 0,
+      covers: (found) =>
+        behind.every(({ partition, isReachable }) => !isReachable && found !== undefined && found !== partition)
+    }
+  }
+}

@@ -1,0 +1,195 @@
+import { asError } from '@gregor/base'
+import { type ConsumerRecord, isTransient, partitionOfKey, RETRY_BACKOFF_MS } from '@gregor/client'
+import type { HttpNode, OpenSession } from '@gregor/http'
+import { errors } from '../errors.ts'
+import { HttpConsumer } from '../reading/http-consumer.ts'
+import { entryOf, type KeyedRecord, keyRange, newest, recordOf } from './entries.ts'
+import type { Entry, KeyStore } from './key-store.ts'
+import { logRanges } from './log-ranges.ts'
+import { Progress } from './progress.ts'
+import { Sweep } from './sweep.ts'
+
+/** A lookup reflects every record that was committed at least this long before it. */
+const STALE_MS_MAX = 5000
+/** A table that is in use compares itself with the leaders this often, so that its lookups do not have to wait. */
+const CHECK_EVERY_MS = 1000
+const WAIT_MS_MAX = 10_000
+const LEADER_TIMEOUT_MS = 3000
+const SWEEP_EVERY_MS = 3_600_000
+
+export interface TablePorts {
+  readonly node: HttpNode
+  readonly store: KeyStore
+  /** Writes to the store. It may close a table to keep the store within its size limit. */
+  readonly write: (entries: readonly Entry[]) => Promise<void>
+}
+
+const hasKey = (record: ConsumerRecord): record is ConsumerRecord & KeyedRecord => record.key !== null
+
+/** Follows one compacted topic, and keeps the last record of each key in the store. */
+export class Table {
+  readonly topic: string
+  /** The prefix of this table's entries in the store. */
+  readonly number: number
+  readonly progress = new Progress()
+  /** Resolves once the table has failed or was closed, and no longer writes to the store. */
+  readonly ended: Promise<void>
+  readonly #ports: TablePorts
+  readonly #session: OpenSession
+  readonly #consumer: HttpConsumer
+  readonly #waiting = new Set<AbortController>()
+  #checking: Promise<void> | undefined
+  #failure: Error | undefined
+
+  constructor(topic: string, number: number, ports: TablePorts) {
+    const { node } = ports
+    this.topic = topic
+    this.number = number
+    this.#ports = ports
+    this.#session = node.self.openSession({ clientId: 'gregor-tables', timeoutMs: LEADER_TIMEOUT_MS })
+    this.#consumer = new HttpConsumer(
+      { node, session: this.#session },
+      {
+        readCommitted: true,
+        outOfRange: ({ partition, offset }, { start }) => {
+          if (offset < start) return start
+          throw errors.unavailable(`Partition ${partition} of ${topic} was truncated. Try again.`)
+        }
+      }
+    )
+    this.ended = this.#follow().catch((error: unknown) => this.close(asError(error)))
+  }
+
+  get failure(): Error | undefined {
+    return this.#failure
+  }
+
+  /**
+   * Returns the key's current record, which may be a tombstone. With `after`, the result reflects all earlier commits,
+   * and the record at that offset in the key's partition.
+   */
+  async find(key: Buffer, after: number | undefined, signal: AbortSignal): Promise<KeyedRecord | undefined> {
+    const startMs = this.#nowMs()
+    const sinceMs = after === undefined ? startMs - STALE_MS_MAX : startMs
+    for (;;) {
+      this.#addPartitions()
+      if (this.progress.needsCheck(after === undefined ? startMs - CHECK_EVERY_MS : startMs)) this.check()
+      // Take the snapshot first. If the follower writes during the read, the record is only newer than it claims.
+      const snapshot = this.progress.snapshot(sinceMs)
+      const changed = new AbortController()
+      this.#waiting.add(changed)
+      try {
+        const record = await this.#read(key)
+        if (this.#failure !== undefined) throw this.#failure
+        const partition = record?.partition ?? partitionOfKey(key, this.progress.partitionCount)
+        const isCurrent = snapshot.covers(record?.partition)
+        if (isCurrent && (after === undefined || snapshot.positionOf(partition) > after)) return record
+        const leftMs = startMs + WAIT_MS_MAX - this.#nowMs()
+        if (leftMs <= 0 || signal.aborted) throw isCurrent ? this.#notWritten(partition, after!) : this.#notCurrent()
+        await this.#session.pause(Math.min(leftMs, CHECK_EVERY_MS), changed.signal)
+      } finally {
+        this.#waiting.delete(changed)
+      }
+    }
+  }
+
+  /** Asks the leaders for their offsets in the background. Concurrent lookups share one request. */
+  check(): void {
+    this.#checking ??= this.#check()
+      .catch((error: unknown) => this.close(asError(error)))
+      .finally(() => {
+        this.#checking = undefined
+        this.#wake()
+      })
+  }
+
+  /** Stops following the topic. All waiting and later lookups fail with `reason`. */
+  close(reason: Error): void {
+    this.#failure ??= reason
+    this.#session.close()
+    this.#wake()
+  }
+
+  async #read(key: Buffer): Promise<KeyedRecord | undefined> {
+    const entries = await this.#ports.store.readAll(keyRange(this.number, key))
+    return newest(entries.map(recordOf).filter((record) => !this.progress.isDeleted(record)))
+  }
+
+  async #follow(): Promise<void> {
+    let sweep: Sweep | undefined
+    let sweptAtMs = this.#nowMs()
+    try {
+      while (this.#failure === undefined) {
+        this.#addPartitions()
+        await this.#storeNext(sweep === undefined ? CHECK_EVERY_MS : 0)
+        if (this.#nowMs() - sweptAtMs < SWEEP_EVERY_MS) continue
+        sweep ??= new Sweep(this.#ports.store, this.number, (record) => this.progress.isDeleted(record))
+        if (!(await sweep.step())) [sweep, sweptAtMs] = [undefined, this.#nowMs()]
+      }
+    } finally {
+      await this.#consumer.close()
+    }
+  }
+
+  async #storeNext(waitMs: number): Promise<void> {
+    let records: ConsumerRecord[]
+    try {
+      records = await this.#consumer.next({ waitMs })
+    } catch (error) {
+      if (!isTransient(error)) throw error
+      return this.#session.pause(RETRY_BACKOFF_MS)
+    }
+    const { positions } = this.#consumer
+    if (records.length > 0)
+      await this.#ports.write(records.filter(hasKey).map((record) => entryOf(this.number, record)))
+    for (const { partition, offset } of positions) this.progress.advance(partition, offset)
+    // While the table is loading, a lookup would read its key again after every write without being able to finish.
+    if (!this.progress.isLoading) this.#wake()
+  }
+
+  async #check(): Promise<void> {
+    const asOfMs = this.#nowMs()
+    const places = this.#consumer.positions
+    const ranges = await logRanges(this.#session.cluster, places).catch((error: unknown) => {
+      if (isTransient(error)) return undefined
+      throw error
+    })
+    for (const { partition } of places) this.progress.checked(partition, ranges?.get(partition), asOfMs)
+    if (ranges?.size === places.length) return
+    this.#wake()
+    await this.#session.pause(RETRY_BACKOFF_MS)
+  }
+
+  #addPartitions(): void {
+    const { topic, progress } = this
+    const known = progress.partitionCount
+    const added = this.#ports.node.metadata.image.topicByName(topic)?.partitions.slice(known) ?? []
+    if (added.length === 0 || this.#failure !== undefined) return
+    progress.grow(known + added.length)
+    this.#consumer.assign(added.map(({ partition }) => ({ topic, partition, offset: 0 })))
+    this.#consumer.wake()
+  }
+
+  #notCurrent(): Error {
+    const [offline] = this.progress.unreachable
+    return errors.unavailable(
+      offline === undefined
+        ? `This broker is still reading ${this.topic}, and is ${this.progress.lag} offsets behind. Try again.`
+        : `The leader of partition ${offline} of ${this.topic} is not available. \`gregor why ${this.topic}-${offline}\` shows the cause.`
+    )
+  }
+
+  #notWritten(partition: number, after: number): Error {
+    return errors.unavailable(
+      `Offset ${after} of ${this.topic}-${partition} was not committed within ${WAIT_MS_MAX / 1000} s. "after" must be the offset of a write to this key, and the transactions before that write must have ended.`
+    )
+  }
+
+  #wake(): void {
+    for (const changed of this.#waiting) changed.abort()
+  }
+
+  #nowMs(): number {
+    return this.#ports.node.clock.monotonicMs()
+  }
+}
