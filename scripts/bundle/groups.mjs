@@ -28,7 +28,7 @@ export const groups = [
   // The code of the supervisor process, which starts brokers but is not a broker itself.
   { name: 'host', test: compiled('server/(?:host|server-command)') },
   // The Parquet, CSV and schema libraries are excluded, so that only the commands that need them load them.
-  { name: 'operator', test: compiled('(?:cli|client|admin)/(?!program/|index|commands/(?:export|csv|schemas)/)') },
+  { name: 'operator', test: compiled('(?:cli|client|admin)/(?!program/|index|commands/(?:export|csv|schemas|sql)/|io/sql-)') },
   // The code of a node, excluding gRPC, LevelDB and Prometheus. In-process test clusters need only this chunk, so they
   // load in half the time.
   {

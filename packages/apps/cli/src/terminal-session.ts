@@ -1,7 +1,15 @@
-import type { Session } from '@gregor/admin'
+import type { AdminRequest, AdminServer, Session } from '@gregor/admin'
 import type { InputForm } from './commands/produce/input-lines.ts'
 
+export interface StreamedResponse {
+  readonly status: number
+  /** The body as it arrives. The connection closes when the iteration ends. */
+  readonly chunks: AsyncIterable<string>
+}
+
 export interface TerminalSession extends Session {
+  /** Like `http`, but for a response that may take any time. Aborting `signal` closes the connection. */
+  readonly httpStream: (server: AdminServer, request: AdminRequest, signal: AbortSignal) => Promise<StreamedResponse>
   /** Writes bytes to standard output. Resolves when the stream can accept more data or the command is stopped. */
   readonly print: (bytes: Uint8Array) => Promise<void>
   /** Shows the number of records processed, and the total if it is known. Cheap enough to call often. */

@@ -4,15 +4,44 @@ import { text } from 'node:stream/consumers'
 import type { AdminRequest, AdminResponse } from '@gregor/admin'
 import { addressText, asError, plainAddress } from '@gregor/base'
 import { type Address, type DialOptions, KafkaError, openSocket, type SaslLogin } from '@gregor/client'
+import type { StreamedResponse } from '../terminal-session.ts'
 
-/** With `needsLogin`, the request uses the same certificate and credentials as the Kafka connections. */
-export async function adminHttp(
+const KEEP_ALIVE_MS = 10_000
+
+export async function adminHttp(dialing: DialOptions, address: Address, request: AdminRequest): Promise<AdminResponse> {
+  const timeout = (): AbortSignal => AbortSignal.timeout(request.timeoutMs ?? dialing.timeoutMs)
+  const response = await open(dialing, address, request, timeout)
+  try {
+    return { status: response.statusCode ?? 0, text: await text(response), date: response.headers.date }
+  } catch (cause) {
+    throw new KafkaError(asError(cause).message, { cause })
+  }
+}
+
+export async function adminHttpStream(
   dialing: DialOptions,
   address: Address,
-  { method = 'GET', url, headers, body, needsLogin = false, timeoutMs = dialing.timeoutMs }: AdminRequest
-): Promise<AdminResponse> {
+  request: AdminRequest,
+  signal: AbortSignal
+): Promise<StreamedResponse> {
+  const response = await open(dialing, address, request, () => signal)
+  return { status: response.statusCode ?? 0, chunks: response.setEncoding('utf8') }
+}
+
+/**
+ * Sends a request on a connection of its own, which closes with the response. With `needsLogin`, the request uses the
+ * same certificate and credentials as the Kafka connections. `newSignal` is called once the connection is open.
+ */
+async function open(
+  dialing: DialOptions,
+  address: Address,
+  { method = 'GET', url, headers, body, needsLogin = false, timeoutMs = dialing.timeoutMs }: AdminRequest,
+  newSignal: () => AbortSignal
+): Promise<IncomingMessage> {
   const { tls, sasl }: Partial<DialOptions> = needsLogin ? dialing : {}
   const tcp = await openSocket(address, Math.min(timeoutMs, dialing.timeoutMs))
+  // A response without a timeout must still end if the broker's host disappears.
+  tcp.setKeepAlive(true, KEEP_ALIVE_MS)
   const socket = tls === undefined ? tcp : await tls.secure(tcp, address, dialing.timeoutMs)
   try {
     const isLocal = /^(?:127\.|::1$)/.test(plainAddress(tcp.remoteAddress ?? ''))
@@ -28,16 +57,15 @@ export async function adminHttp(
         host: addressText(address),
         ...(sasl && { authorization: await authorization(sasl, address) })
       },
-      signal: AbortSignal.timeout(timeoutMs)
+      signal: newSignal()
     })
     // If an error occurs after the headers have arrived, the response stream reports it too.
     request.on('error', () => {}).end(body)
     const [response] = (await once(request, 'response')) as [IncomingMessage]
-    return { status: response.statusCode ?? 0, text: await text(response), date: response.headers.date }
+    return response.once('close', () => socket.destroy())
   } catch (cause) {
-    throw new KafkaError(asError(cause).message, { cause })
-  } finally {
     socket.destroy()
+    throw new KafkaError(asError(cause).message, { cause })
   }
 }
 

@@ -46,7 +46,7 @@ export function meterFits(): boolean {
   return process.stdout.isTTY ? !process.stdin.isTTY : isFile(1)
 }
 
-function isFile(descriptor: number): boolean {
+export function isFile(descriptor: number): boolean {
   try {
     return fstatSync(descriptor).isFile()
   } catch {

@@ -57,6 +57,7 @@ export async function runOnCluster(
         progress: (done, total) => meter?.show(done, total),
         status: (line) => statusLine.show(line),
         http: async (server, request) => (await import('./admin-http.ts')).adminHttp(dialing, server, request),
+        httpStream: async (...call) => (await import('./admin-http.ts')).adminHttpStream(dialing, ...call),
         adminAddress: adminIn(options),
         input: (file) => (file === undefined ? (input = process.stdin) : chunksOf(file)),
         lines: (bytesMax, form) => inputLines((input = process.stdin), { ...form, bytesMax, remark }),

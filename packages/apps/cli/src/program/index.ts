@@ -5,6 +5,7 @@ import { addBrokers } from './brokers.ts'
 import { addCompletion } from './completion.ts'
 import { addConfigs } from './configs.ts'
 import { addConsume } from './consume.ts'
+import { defaultCommand } from './default-command.ts'
 import { addExport } from './export.ts'
 import { addGeneratedCommands } from './generated.ts'
 import { addGroups } from './groups.ts'
@@ -16,6 +17,7 @@ import { addQuorum } from './quorum.ts'
 import { addRestore } from './restore.ts'
 import { addSchemas } from './schemas.ts'
 import { family } from './shared.ts'
+import { addSql } from './sql.ts'
 import { addTopics } from './topics.ts'
 import { addTransactions } from './transactions.ts'
 import { addUsers } from './users.ts'
@@ -35,6 +37,7 @@ export function addOperatorCommands(program: Command): void {
   addProduce(program)
   addConsume(program)
   addExport(program)
+  addSql(program)
   addSchemas(program)
   addQueue(program)
   addWhy(program)
@@ -58,7 +61,9 @@ export async function addCommandsFor(program: Command, args: readonly string[]):
 
 function isHandWritten(parent: Command, [word, ...rest]: readonly string[]): boolean {
   const command = parent.commands.find((known) => known.name() === word)
-  if (command === undefined || word === 'completion') return false
+  // A word that is not a subcommand is an argument of the default command, such as the statement of `gregor sql`.
+  if (command === undefined) return (defaultCommand(parent)?.registeredArguments.length ?? 0) > 0
+  if (word === 'completion') return false
   const isGroup = command.options.length === 0
   if (isGroup) return isHandWritten(command, rest)
   // A command that takes no arguments may have generated subcommands, which its help must list.

@@ -1,8 +1,8 @@
+import { itemsOf, membersOf } from '@gregor/base/format'
 import { isUtf8 } from 'node:buffer'
 import type { NewRecord } from '@gregor/protocol'
 import { CommandError } from '../../errors.ts'
 import { encodingAdvice, type InputForm } from './input-lines.ts'
-import { itemsOf, membersOf } from './json-members.ts'
 
 export interface LineForm extends InputForm {
   readonly keySeparator?: string

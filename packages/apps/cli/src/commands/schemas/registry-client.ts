@@ -1,17 +1,11 @@
-import {
-  type AdminRequest,
-  type AdminResponse,
-  type AdminServer,
-  callAdminPort,
-  type Session,
-  urlWith
-} from '@gregor/admin'
+import { type AdminRequest, type AdminResponse, type AdminServer, type Session, urlWith } from '@gregor/admin'
 import { addressText } from '@gregor/base'
 import { printable } from '@gregor/base/format'
 import { KafkaError } from '@gregor/client'
 import type { Contract, Reference } from '@gregor/registry'
 import type { SchemaType } from '@gregor/schemas'
 import { CommandError } from '../../errors.ts'
+import { findAdminServer } from '../admin-server.ts'
 
 export interface SchemaVersion extends Contract {
   readonly subject: string
@@ -106,7 +100,7 @@ export class RegistryClient {
 
   async #send(request: AdminRequest): Promise<AdminResponse> {
     const wasKnown = this.#server !== undefined
-    const server = (this.#server ??= await this.#findServer())
+    const server = (this.#server ??= await findAdminServer(this.#session, 'the schema registry'))
     try {
       return await this.#session.http(server, { ...request, needsLogin: true, timeoutMs: TIMEOUT_MS })
     } catch (cause) {
@@ -118,21 +112,6 @@ export class RegistryClient {
         cause
       })
     }
-  }
-
-  /** Checks the cluster id, because the same schema id means a different schema in another cluster. */
-  async #findServer(): Promise<AdminServer> {
-    type Identity = { readonly scope?: { readonly clusters?: Readonly<Record<string, string>> } }
-    const { clusterId } = await this.#session.cluster.metadata([])
-    const call = { runsOn: 'any broker', url: '/v1/metadata/id' } as const
-    const { body, server } = await callAdminPort<Identity>(this.#session, call).catch((cause: unknown) => {
-      if (!(cause instanceof KafkaError)) throw cause
-      throw new CommandError(`cannot use the schema registry: ${cause.message}`, { cause })
-    })
-    if (body.scope?.clusters?.['kafka-cluster'] === clusterId) return server
-    throw new CommandError(
-      `the schema registry at ${addressText(server)} belongs to another cluster; specify the admin server of a broker with --admin`
-    )
   }
 }
 

@@ -28,7 +28,7 @@ export function itemsOf(text: string): string[] {
 /** Returns the index after the closing quote of the string at `start`. */
 function endOfString(text: string, start: number): number {
   let at = start + 1
-  while (text[at] !== '"') at += text[at] === '\\' ? 2 : 1
+  while (at < text.length && text[at] !== '"') at += text[at] === '\\' ? 2 : 1
   return at + 1
 }
 

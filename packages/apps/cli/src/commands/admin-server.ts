@@ -1,0 +1,22 @@
+import { type AdminServer, callAdminPort, type Session } from '@gregor/admin'
+import { addressText } from '@gregor/base'
+import { KafkaError } from '@gregor/client'
+import { CommandError } from '../errors.ts'
+
+/**
+ * Finds an admin server that accepts the session's login. It checks the cluster id, because another cluster on the same
+ * host may listen on that port. `service` is used in messages, as in `the schema registry`.
+ */
+export async function findAdminServer(session: Session, service: string): Promise<AdminServer> {
+  type Identity = { readonly scope?: { readonly clusters?: Readonly<Record<string, string>> } }
+  const { clusterId } = await session.cluster.metadata([])
+  const call = { runsOn: 'any broker', url: '/v1/metadata/id' } as const
+  const { body, server } = await callAdminPort<Identity>(session, call).catch((cause: unknown) => {
+    if (!(cause instanceof KafkaError)) throw cause
+    throw new CommandError(`cannot use ${service}: ${cause.message}`, { cause })
+  })
+  if (body.scope?.clusters?.['kafka-cluster'] === clusterId) return server
+  throw new CommandError(
+    `${service} at ${addressText(server)} belongs to another cluster; specify the admin server of a broker with --admin`
+  )
+}

@@ -1,0 +1,26 @@
+import { type Command, Option } from 'commander'
+import { adminOption, clusterAction, clusterCommand, family } from './shared.ts'
+
+export function addSql(program: Command): void {
+  const sql = family(program, 'sql', 'query topics with SQL, and create continuous queries')
+  clusterCommand(
+    sql,
+    'run',
+    'run SQL statements, or open a prompt; with --json, print one JSON object per row. Stops at the first statement that fails',
+    { isDefault: true }
+  )
+    .argument('[statements]', 'separated by semicolons; default: standard input, or a prompt in a terminal')
+    .option('--file <file>', 'read the statements from this file')
+    .addOption(new Option('--csv', 'print CSV with a header line').conflicts('json'))
+    .option('-f, --follow', 'keep the result of the last statement current until Ctrl-C')
+    .addOption(adminOption())
+    .action(
+      clusterAction(async () => {
+        const [{ sql: run }, { sqlTerminal }] = await Promise.all([
+          import('../commands/sql/sql.ts'),
+          import('../io/sql-terminal.ts')
+        ])
+        return run.bind(undefined, sqlTerminal())
+      })
+    )
+}

@@ -1,0 +1,36 @@
+import { spreadsheetText } from '@gregor/base/format'
+import type { Column } from '../engine/database.ts'
+import type { Row } from './replies.ts'
+
+export const isNumeric = ({ type }: Column): boolean =>
+  /^(?:U?(?:TINY|SMALL|BIG|HUGE)INT|U?INTEGER|FLOAT|DOUBLE|BIGNUM|DECIMAL(?:\(.*\))?)$/.test(type)
+
+export const isTime = ({ type }: Column): boolean => /^(?:DATE|TIMESTAMP[A-Z_ ]*)$/.test(type)
+
+/** Returns a string without its quotes, null for NULL, and any other value as JSON. */
+export function cellText(json: string): string | null {
+  if (!json.startsWith('"')) return json === 'null' ? null : json
+  return json.includes('\\') ? (JSON.parse(json) as string) : json.slice(1, -1)
+}
+
+export const csvHeader = (columns: readonly Column[]): string => columns.map(({ name }) => csvText(name)).join(',')
+
+/**
+ * Returns a function that formats a row as in RFC 4180, without the line break. NULL is an empty cell, and an empty
+ * string is `""`. A spreadsheet may convert only the values whose type is a number, a time or BOOLEAN.
+ */
+export function csvRows(columns: readonly Column[]): (row: Row) => string {
+  const isTyped = columns.map((column) => isNumeric(column) || isTime(column) || column.type === 'BOOLEAN')
+  const cell = (json: string, index: number): string => {
+    const text = cellText(json)
+    if (text === null) return ''
+    return isTyped[index] === true && /^(?:-?\d[\w:.+ -]*|true|false)$/.test(text) ? text : csvText(text)
+  }
+  return (row) => row.map(cell).join(',')
+}
+
+/** A spreadsheet may also split at a semicolon or a tab, where the rest of the text could start a formula. */
+function csvText(text: string): string {
+  const safe = spreadsheetText(text)
+  return /^$|[",;\t\r\n]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe
+}

@@ -1,0 +1,60 @@
+import { itemsOf } from '@gregor/base/format'
+import type { QueryFailure, ResponseLine } from '../response-lines.ts'
+
+/** The JSON text of each value. Parsing the values would round 64-bit integers and decimals. */
+export type Row = readonly string[]
+
+export type Reply =
+  | Exclude<ResponseLine, { readonly row: unknown } | { readonly deleted: unknown }>
+  | { readonly row: Row; readonly isDeleted: boolean }
+
+/**
+ * Reads the response to `POST /v1/sql`, and yields the lines of each chunk together. The last reply is always `end` or
+ * `error`, even if the connection breaks, so that a caller cannot mistake a part of the result for the whole.
+ */
+export async function* repliesOf(status: number, chunks: AsyncIterable<string>): AsyncGenerator<readonly Reply[]> {
+  let rest = ''
+  try {
+    for await (const chunk of chunks) {
+      const end = status === 200 ? chunk.lastIndexOf('\n') : -1
+      if (end < 0) {
+        rest += chunk
+        continue
+      }
+      const replies = (rest + chunk.slice(0, end)).split('\n').flatMap(replyOf)
+      rest = chunk.slice(end + 1)
+      yield replies
+      if (replies.some((reply) => 'end' in reply || 'error' in reply)) return
+    }
+  } catch {
+    // A broken connection and an unreadable line are reported like any other early end.
+  }
+  yield [{ error: status === 200 ? endedEarly : rejectionOf(status, rest) }]
+}
+
+const endedEarly: QueryFailure = {
+  kind: 'unavailable',
+  message: 'The response ended before the statement had finished, so the result is incomplete. Run the statement again.'
+}
+
+function replyOf(line: string): Reply[] {
+  const [opening, name] = /^\{"(row|deleted)":/.exec(line) ?? []
+  if (opening === undefined) return line.trim() === '' ? [] : [{ ...JSON.parse(line) } as Reply]
+  const row = itemsOf(line.slice(opening.length, line.lastIndexOf('}')).trim()).map((item) => item.trim())
+  return [{ row, isDeleted: name === 'deleted' }]
+}
+
+/** A request that does not reach the route, such as one without a login, has only a `message`. */
+function rejectionOf(status: number, body: string): QueryFailure {
+  const { error, message = `The server responded with HTTP status ${status}.` } = parsed(body)
+  if (error?.message !== undefined) return error
+  return { kind: status === 401 || status === 403 ? 'forbidden' : 'unavailable', message }
+}
+
+function parsed(body: string): { readonly error?: QueryFailure; readonly message?: string } {
+  try {
+    return { ...JSON.parse(body) } as object
+  } catch {
+    return {}
+  }
+}

@@ -1,0 +1,58 @@
+export interface Token {
+  /** A `name` is in double quotes. A `string` is in single quotes or dollar quotes. */
+  readonly kind: 'word' | 'name' | 'string' | 'comment' | 'symbol'
+  readonly text: string
+  readonly start: number
+  /** True if the text ends before the closing quote or the end of the comment. */
+  readonly isOpen: boolean
+}
+
+/** Divides SQL as DuckDB does, but only finely enough to find statements and names. White space is left out. */
+export function tokensOf(sql: string): Token[] {
+  const tokens: Token[] = []
+  const opening = /--|\/\*|[eE]?'|"|\$(?:[\p{L}_][\p{L}\d_]*)?\$|([\p{L}\d_][\p{L}\p{M}\d_$]*)|\S/gu
+  for (let match = opening.exec(sql); match !== null; match = opening.exec(sql)) {
+    const [kind, end] =
+      match[1] === undefined ? restOf(match[0], sql, opening.lastIndex) : (['word', opening.lastIndex] as const)
+    opening.lastIndex = end ?? sql.length
+    tokens.push({ kind, text: sql.slice(match.index, end), start: match.index, isOpen: end === undefined })
+  }
+  return tokens
+}
+
+/** Returns the kind of the token that begins with `opening`, and the index after it if it is closed. */
+function restOf(opening: string, sql: string, from: number): readonly [Token['kind'], number | undefined] {
+  if (opening === '--') return ['comment', endOfLine(sql, from)]
+  if (opening === '/*') return ['comment', endOfComment(sql, from)]
+  if (opening === '"') return ['name', endOfQuoted(sql, from, /""|(")/g)]
+  if (opening === "'") return ['string', endOfQuoted(sql, from, /''|(')/g)]
+  if (opening.endsWith("'")) return ['string', endOfQuoted(sql, from, /\\.|''|(')/gs)]
+  if (!/^\$.*\$$/.test(opening)) return ['symbol', from]
+  const closing = sql.indexOf(opening, from)
+  return ['string', closing < 0 ? undefined : closing + opening.length]
+}
+
+function endOfLine(sql: string, from: number): number {
+  const lineBreak = /[\r\n]/g
+  lineBreak.lastIndex = from
+  return lineBreak.exec(sql)?.index ?? sql.length
+}
+
+/** `marks` matches the escapes, and captures the closing quote. */
+function endOfQuoted(sql: string, from: number, marks: RegExp): number | undefined {
+  marks.lastIndex = from
+  for (const match of sql.matchAll(marks)) if (match[1] !== undefined) return match.index + 1
+  return undefined
+}
+
+/** Block comments nest. */
+function endOfComment(sql: string, from: number): number | undefined {
+  const marks = /\/\*|\*\//g
+  marks.lastIndex = from
+  let depth = 1
+  for (const match of sql.matchAll(marks)) {
+    depth += match[0] === '/*' ? 1 : -1
+    if (depth === 0) return match.index + 2
+  }
+  return undefined
+}
