@@ -115,6 +115,12 @@ export interface DecodeOptions {
    * UTF-8.
    */
   readonly exact?: boolean
+  /**
+   * Prints the same type in the same way for every schema type, for readers that convert the JSON to typed columns.
+   * Times are ISO 8601 strings, bytes are base64, decimals and 64-bit integers are numbers, unions are not wrapped, and
+   * fields have their declared names.
+   */
+  readonly typed?: boolean
 }
 
 export interface DecodedPayload {

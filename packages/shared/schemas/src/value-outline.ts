@@ -74,7 +74,7 @@ function avroKinds(type: AvroType): ValueKind[] {
 }
 
 /** Returns the shape and all shapes that apply to the same value. Alternatives are included. */
-function partsOf(shape: Shape): Shape[] {
+export function partsOf(shape: Shape): Shape[] {
   const parts = new Set([shape])
   for (const { ref, allOf = [], choice } of parts)
     for (const part of [...(ref ? [ref] : []), ...allOf, ...(choice?.branches ?? [])]) parts.add(part)

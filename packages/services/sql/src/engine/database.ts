@@ -1,3 +1,5 @@
+import type { Chunk } from './chunk.ts'
+
 export interface Column {
   readonly name: string
   /** A DuckDB type, such as `BIGINT` or `STRUCT(a VARCHAR)`. */
@@ -13,4 +15,9 @@ export interface Database {
   /** Returns the columns of a SELECT without running it. */
   columnsOf(select: string): Promise<Column[]>
   close(): void
+}
+
+export interface AppendableDatabase extends Database {
+  /** Appends rows to a table, which may be temporary. Each chunk must have the table's columns. */
+  append(table: string, chunks: readonly Chunk[]): Promise<void>
 }

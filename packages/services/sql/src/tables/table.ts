@@ -7,6 +7,26 @@ export interface TableDefinition {
   readonly columns: readonly Column[]
   /** A compacted topic is read as the last value of each key, unless the query says `history(topic)`. */
   readonly isCompacted: boolean
+  /**
+   * By default, a value is a JSON object with one field per column. Otherwise the only column has the whole value,
+   * which is either parsed as `json` or taken as `text`.
+   */
+  readonly wholeValue?: 'json' | 'text'
+  /** The fields that lead from the value to the row. A record whose row is null counts as a tombstone. */
+  readonly envelope?: readonly string[]
+  /** Only the columns and struct members that are not simply read from the field with the same name. */
+  readonly fields?: readonly FieldMapping[]
+  /** Whether keys are decoded with their schema. Without a key schema, a binary key can resemble a schema id. */
+  readonly hasKeySchema?: boolean
+}
+
+export interface FieldMapping {
+  /** The name of a column, followed by the names of struct members. */
+  readonly path: readonly string[]
+  /** The name of the field, followed by its earlier names. */
+  readonly names: readonly string[]
+  /** The JSON value for records that were written before the field was added. */
+  readonly default?: string
 }
 
 /** Every table has these columns after its own. `SELECT *` leaves them out. */

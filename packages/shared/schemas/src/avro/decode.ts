@@ -9,6 +9,7 @@ import { ByteReader } from './binary.ts'
 import { decimalOf, printDecimal } from './decimal.ts'
 import { plainBranchOf } from './encode.ts'
 import { type AvroType, DEPTH_MAX, nameOf, type UnionType } from './model.ts'
+import { printTime, timeUnitOf } from './times.ts'
 
 /** Converts bytes directly to Avro's JSON encoding, which preserves the precision of longs and the order of maps. */
 export function decodeAvro(type: AvroType, bytes: Uint8Array, options: DecodeOptions): string {
@@ -22,6 +23,7 @@ class Decoder {
   readonly #input: ByteReader
   readonly #wrapsUnions: boolean
   readonly #isExact: boolean
+  readonly #isTyped: boolean
   /**
    * With nested unions, the same text is checked again at each level. This budget limits that work. Once it is used up,
    * unions are always wrapped.
@@ -29,9 +31,10 @@ class Decoder {
   #checkedLengthLeft = JSON_LENGTH_MAX
   readonly #characters = new Budget(JSON_LENGTH_MAX, TOO_MUCH_JSON)
 
-  constructor(input: ByteReader, { unions, exact = false }: DecodeOptions) {
+  constructor(input: ByteReader, { unions, exact = false, typed = false }: DecodeOptions) {
     this.#input = input
-    this.#wrapsUnions = unions !== 'plain'
+    this.#wrapsUnions = unions !== 'plain' && !typed
+    this.#isTyped = typed
     this.#isExact = exact
   }
 
@@ -46,9 +49,9 @@ class Decoder {
       case 'boolean':
         return choose(['false', 'true'], input.bytes(1)[0]!, type)
       case 'int':
-        return String(input.count())
+        return this.#integer(type, input.count())
       case 'long':
-        return String(input.long())
+        return this.#integer(type, input.long())
       case 'float':
         return printFloat('float', input.bytes(4).readFloatLE())
       case 'double':
@@ -72,6 +75,11 @@ class Decoder {
     }
   }
 
+  #integer(type: AvroType, value: number | bigint): string {
+    const unit = this.#isTyped ? timeUnitOf(type) : undefined
+    return unit === undefined ? String(value) : printTime(unit, value)
+  }
+
   #string(): string {
     const bytes = this.#input.bytes()
     return this.#isExact && !isUtf8(bytes)
@@ -80,9 +88,10 @@ class Decoder {
   }
 
   #binary(type: AvroType, bytes: Buffer): string {
-    const decimal = this.#isExact ? decimalOf(type) : undefined
+    const decimal = this.#isExact || this.#isTyped ? decimalOf(type) : undefined
     const text = decimal && printDecimal(decimal, bytes)
     this.#characters.spend(text?.length ?? 0)
+    if (this.#isTyped) return text?.replaceAll('"', '') ?? this.#quote(bytes.toString('base64'))
     return text ?? this.#quote(bytes.toString('latin1'))
   }
 

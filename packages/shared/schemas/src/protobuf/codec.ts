@@ -18,7 +18,7 @@ export function protoCodec(schema: ProtoSchema): Codec {
   const messages = allMessages(schema.file).filter(({ message }) => !isMapEntry(message))
   const byIndexes = messageNamesOf(schema.file)
   return {
-    decode({ bytes, indexes = [0] }, { exact = false }) {
+    decode({ bytes, indexes = [0] }, { exact = false, typed = false }) {
       const name =
         byIndexes.get(indexes.join('.')) ??
         payloadMismatch(`The schema has no message with the index ${indexes.join('.')}.`)
@@ -26,7 +26,7 @@ export function protoCodec(schema: ProtoSchema): Codec {
         const type = root.lookupType(`.${name}`)
         const reader = protobufjs.Reader.create(bytes)
         reader.discardUnknown = !exact
-        return messageToJson(type, type.decode(reader))
+        return messageToJson(type, type.decode(reader), typed)
       })
     },
     messageOf: ({ indexes = [0] }) => (indexes.join('.') === '0' ? undefined : byIndexes.get(indexes.join('.'))),

@@ -1,0 +1,97 @@
+import { err, ok } from '@gregor/base'
+import { brokerConfigSources, ConfigResourceType, nearestName, resolveTopicConfig } from '@gregor/config'
+import { type Caller, HttpError, type HttpNode, permissions } from '@gregor/http'
+import { readRulesOf, registryOf, type ResolvedSchema } from '@gregor/registry'
+import { sqlErrorOf } from './failures.ts'
+import { quoteName } from '../engine/quote.ts'
+import { SqlError } from '../sql-error.ts'
+import type { CallOutcome, TableCalls, TopicFacts } from '../tables/calls.ts'
+
+type Handlers = {
+  readonly [Method in keyof TableCalls]: (
+    input: Parameters<TableCalls[Method]>[0]
+  ) => Promise<ReturnType<TableCalls[Method]>>
+}
+
+/** Returns the broker's side of `TableCalls`. Failures are returned as values, so that they keep their kind. */
+export function tableHandlers(
+  node: HttpNode,
+  caller: Caller
+): Record<string, (input: unknown) => Promise<CallOutcome<unknown>>> {
+  const entries = Object.entries(handlersFor(node, caller)).map(([method, handle]) => [
+    method,
+    (input: unknown) =>
+      handle(input as never).then(ok, (error: unknown) => {
+        const { kind, message } = sqlErrorOf(error)
+        return err({ kind, message })
+      })
+  ])
+  return Object.fromEntries(entries) as ReturnType<typeof tableHandlers>
+}
+
+function handlersFor(node: HttpNode, caller: Caller): Handlers {
+  const readableTopics = (): string[] =>
+    Array.from(node.metadata.image.topics.values(), ({ name }) => name).filter(
+      (name) => !name.startsWith('__') && caller.may(permissions.topic.read, name)
+    )
+  return {
+    'sql.topics': async () =>
+      readableTopics()
+        .sort()
+        .map((name) => ({ name, ...factsOf(node, name)! })),
+    async 'sql.topic'({ topic }) {
+      const facts = factsOf(node, topic)
+      if (facts !== undefined && caller.may(permissions.topic.read, topic)) return facts
+      const nearest = nearestName(topic, readableTopics())
+      const hint = nearest === undefined ? 'SHOW TABLES lists the topics.' : `Did you mean ${asTyped(nearest)}?`
+      try {
+        // This check also applies to missing topics, so that a caller cannot find out which topics exist.
+        caller.require(permissions.topic.read, topic)
+      } catch (error) {
+        throw new SqlError('forbidden', `${sqlErrorOf(error).message}${nearest === undefined ? '' : ` ${hint}`}`)
+      }
+      throw new SqlError('not-found', `Topic ${topic} does not exist. ${hint}`)
+    },
+    async 'sql.schemas'({ topic }) {
+      const [value, key] = await Promise.all(
+        ['value', 'key'].map((field) => newestSchema(node, caller, `${topic}-${field}`))
+      )
+      return { value: value?.source ?? null, hasKeySchema: key !== undefined }
+    },
+    async 'sql.schema'({ tag, subject }) {
+      try {
+        const schema = await registryOf(node).schemaOf(caller, tag, subject)
+        if (schema === undefined) return err(`schema ${'id' in tag ? tag.id : tag.guid} is not in the registry`)
+        if (!readRulesOf(schema).transformPayload) return ok(schema.source)
+        return err(`it was encrypted or transformed by a rule of schema ${schema.id}`)
+      } catch (error) {
+        if (error instanceof HttpError && error.status < 500) return err(error.message)
+        throw error
+      }
+    }
+  }
+}
+
+const asTyped = (name: string): string => (/^[a-z_]\w*$/i.test(name) ? name : quoteName(name))
+
+/** The configs are read from the metadata, because permission to read a topic does not include DescribeConfigs. */
+function factsOf({ metadata: { image }, nodeId, config }: HttpNode, name: string): TopicFacts | undefined {
+  const topic = image.topicByName(name)
+  if (topic === undefined) return undefined
+  const overrides = image.configOverrides(ConfigResourceType.topic, name)
+  const values = resolveTopicConfig(overrides, brokerConfigSources(image, nodeId, config))
+  return {
+    partitions: topic.partitions.length,
+    isCompacted: values['cleanup.policy'].includes('compact'),
+    hasLogAppendTime: values['message.timestamp.type'] === 'LogAppendTime'
+  }
+}
+
+async function newestSchema(node: HttpNode, caller: Caller, subject: string): Promise<ResolvedSchema | undefined> {
+  try {
+    return await registryOf(node).version(caller, subject, 'latest')
+  } catch (error) {
+    if (error instanceof HttpError && error.status === 404) return undefined
+    throw error
+  }
+}

@@ -1,0 +1,37 @@
+import type { Result } from '@gregor/base'
+import type { ChildContext } from '@gregor/jobs'
+import type { SchemaSource, SchemaTag } from '@gregor/schemas'
+import { SqlError, type SqlErrorKind } from '../sql-error.ts'
+
+export interface TopicFacts {
+  readonly partitions: number
+  readonly isCompacted: boolean
+  readonly hasLogAppendTime: boolean
+}
+
+export interface TopicSchemas {
+  /** The newest version of the subject `TOPIC-value`. */
+  readonly value: SchemaSource | null
+  readonly hasKeySchema: boolean
+}
+
+/** What a child process can ask its broker about topics. The broker checks the caller's permissions. */
+export interface TableCalls {
+  'sql.topics': (input: null) => (TopicFacts & { readonly name: string })[]
+  'sql.topic': (input: { readonly topic: string }) => TopicFacts
+  'sql.schemas': (input: { readonly topic: string }) => TopicSchemas
+  /** Returns the schema that a record refers to, or the reason why such a record cannot be decoded. */
+  'sql.schema': (input: { readonly tag: SchemaTag; readonly subject: string }) => Result<SchemaSource, string>
+}
+
+export type CallOutcome<Value> = Result<Value, { readonly kind: SqlErrorKind; readonly message: string }>
+
+export async function ask<Method extends keyof TableCalls>(
+  { call }: Pick<ChildContext, 'call'>,
+  method: Method,
+  input: Parameters<TableCalls[Method]>[0]
+): Promise<ReturnType<TableCalls[Method]>> {
+  const outcome = (await call(method, input)) as CallOutcome<ReturnType<TableCalls[Method]>>
+  if (outcome.ok) return outcome.value
+  throw new SqlError(outcome.error.kind, outcome.error.message)
+}

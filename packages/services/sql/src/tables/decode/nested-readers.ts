@@ -1,0 +1,159 @@
+import type { VectorData } from '../../engine/chunk.ts'
+import type { Member, SqlType } from '../../engine/types.ts'
+import type { FieldMapping } from '../table.ts'
+import { type ColumnPlace, ColumnReader } from './column-reader.ts'
+import { CLOSE_ARRAY, CLOSE_OBJECT, JsonCursor, OPEN_ARRAY, OPEN_OBJECT } from './json-cursor.ts'
+import { scalarReader } from './scalar-readers.ts'
+import { StringVector, Vector } from './vector.ts'
+
+const LIST_ENTRY_BYTES = 16
+
+export interface ReaderOptions {
+  readonly mappings: readonly FieldMapping[]
+  readonly isKept: (column: string) => boolean
+}
+
+export function readerFor(type: SqlType, path: readonly string[], options: ReaderOptions): ColumnReader {
+  const place = { name: path.join('.'), isKept: options.isKept(path[0]!) }
+  if (type.kind === 'scalar') return scalarReader({ ...place, type: type.name })
+  if (type.kind === 'struct') return new StructReader(type.members, path, options)
+  if (type.kind === 'list')
+    return new ListReader({ ...place, type: 'an array' }, readerFor(type.element, path, options))
+  return new ListReader({ ...place, type: 'an object' }, readerFor(type.value, path, options), new StringVector())
+}
+
+/** Reads an array as a list. With `keys`, it reads an object as a map, which DuckDB stores as a list of entries. */
+class ListReader extends ColumnReader {
+  readonly #elements: ColumnReader
+  readonly #keys: StringVector | undefined
+  #count = 0
+
+  constructor(place: ColumnPlace, elements: ColumnReader, keys?: StringVector) {
+    super(place, new Vector(LIST_ENTRY_BYTES))
+    this.#elements = elements
+    this.#keys = keys
+  }
+
+  protected convert(cursor: JsonCursor, first: number, row: number): boolean {
+    const keys = this.#keys
+    if (first !== (keys ? OPEN_OBJECT : OPEN_ARRAY)) return false
+    const close = keys ? CLOSE_OBJECT : CLOSE_ARRAY
+    const start = this.#count
+    for (let hasItem = cursor.enter(close); hasItem; hasItem = cursor.hasNext(close)) {
+      const index = this.#count++
+      this.#elements.reserve(index)
+      if (keys) {
+        keys.reserve(index)
+        keys.setText(index, cursor.text())
+        cursor.colon()
+      }
+      this.#elements.read(cursor, index)
+    }
+    this.vector.setInt64(row * LIST_ENTRY_BYTES, start)
+    this.vector.setInt64(row * LIST_ENTRY_BYTES + 8, this.#count - start)
+    this.vector.setValid(row)
+    return true
+  }
+
+  override take(count: number): VectorData {
+    const values = this.#elements.take(this.#count)
+    const keys = this.#keys?.take(this.#count)
+    this.#count = 0
+    const elements = keys && { ...keys, data: new ArrayBuffer(0), heap: new ArrayBuffer(0), members: [keys, values] }
+    return { ...super.take(count), elements: elements ?? values }
+  }
+}
+
+interface Field {
+  /** The name with its quotes, as most producers write it. */
+  readonly token: Uint8Array
+  /** Undefined for a field that has no column. */
+  readonly reader: ColumnReader | undefined
+  readonly default: Buffer | undefined
+  /** The field that followed this one in the previous object. Comparing its token is much faster than a lookup. */
+  next: Field | undefined
+  /** The number of the last object that had this field. */
+  seenIn: number
+}
+
+const UNKNOWN_FIELDS_MAX = 1000
+
+const fieldOf = (name: string, reader?: ColumnReader, fallback?: string): Field => ({
+  token: Buffer.from(JSON.stringify(name)),
+  reader,
+  default: fallback === undefined ? undefined : Buffer.from(fallback),
+  next: undefined,
+  seenIn: 0
+})
+
+/** Reads an object. With an empty path, the members are the columns of the table. */
+export class StructReader extends ColumnReader {
+  readonly members: readonly ColumnReader[]
+  readonly #fields = new Map<string, Field>()
+  readonly #withDefault: readonly Field[]
+  readonly #start = fieldOf('')
+  readonly #defaults = new JsonCursor()
+  #objects = 0
+
+  constructor(members: readonly Member[], path: readonly string[], options: ReaderOptions) {
+    super({ name: path.join('.') || 'the value', type: 'an object', isKept: true }, new Vector(0))
+    const fields = members.map(({ name, type }) => {
+      const own = [...path, name]
+      const mapping = options.mappings.find(({ path }) => JSON.stringify(path) === JSON.stringify(own))
+      const names = mapping?.names ?? [name]
+      const field = fieldOf(names[0]!, readerFor(type, own, options), mapping?.default)
+      for (const [index, alias] of names.entries())
+        if (index === 0 || !this.#fields.has(alias)) this.#fields.set(alias, field)
+      return field
+    })
+    this.members = fields.map(({ reader }) => reader!)
+    this.#withDefault = fields.filter((field) => field.default !== undefined)
+  }
+
+  protected convert(cursor: JsonCursor, first: number, row: number): boolean {
+    if (first !== OPEN_OBJECT) return false
+    const object = ++this.#objects
+    let previous = this.#start
+    for (let hasField = cursor.enter(CLOSE_OBJECT); hasField; hasField = cursor.hasNext(CLOSE_OBJECT)) {
+      cursor.peek()
+      let field = previous.next
+      if (field === undefined || !cursor.accept(field.token)) field = previous.next = this.#lookUp(cursor.text())
+      cursor.colon()
+      // If a name is repeated, the last value counts.
+      if (field.seenIn === object) field.reader?.setNull(row)
+      field.seenIn = object
+      if (field.reader === undefined) cursor.skipValue()
+      else field.reader.read(cursor, row)
+      previous = field
+    }
+    for (const field of this.#withDefault) {
+      if (field.seenIn === object) continue
+      this.#defaults.reset(field.default!, 0, field.default!.length)
+      field.reader!.read(this.#defaults, row)
+    }
+    this.vector.setValid(row)
+    return true
+  }
+
+  #lookUp(name: string): Field {
+    const known = this.#fields.get(name)
+    if (known !== undefined) return known
+    const field = fieldOf(name)
+    if (this.#fields.size < this.members.length + UNKNOWN_FIELDS_MAX) this.#fields.set(name, field)
+    return field
+  }
+
+  override reserve(row: number): void {
+    super.reserve(row)
+    for (const member of this.members) member.reserve(row)
+  }
+
+  override setNull(row: number): void {
+    super.setNull(row)
+    for (const member of this.members) member.setNull(row)
+  }
+
+  override take(count: number): VectorData {
+    return { ...super.take(count), members: this.members.map((member) => member.take(count)) }
+  }
+}

@@ -1,0 +1,190 @@
+import type { Result } from '@gregor/base'
+import { type FetchedRecords, KafkaError, partitionText, type TopicPartition } from '@gregor/client'
+import type { ChildContext } from '@gregor/jobs'
+import {
+  type BatchHeader,
+  hasLogAppendTime,
+  headerOf,
+  ProtocolError,
+  type SkimmedRecord,
+  type SkimmedRecords,
+  skimRecords
+} from '@gregor/protocol'
+import type { SchemaTag } from '@gregor/schemas'
+import { type Chunk, CHUNK_ROWS_MAX } from '../../engine/chunk.ts'
+import type { TableDefinition } from '../table.ts'
+import { HeadersVector } from './headers-vector.ts'
+import { QUOTE } from './json-cursor.ts'
+import { RowReader, setPrintable } from './row-reader.ts'
+import { SchemaDecoder, schemaHeaderNames } from './schema-decoder.ts'
+import { StringVector, Vector } from './vector.ts'
+
+const CHUNK_BYTES_MAX = 2 << 20
+const BATCH_BYTES_MAX = 128 << 20
+/** The range of DuckDB's timestamps, in milliseconds on either side of 1970. */
+const TIMESTAMP_MS_MAX = 9.2e15
+
+export interface PartitionRecords {
+  readonly place: TopicPartition
+  readonly records: Pick<FetchedRecords, 'bytes' | 'batches' | 'fromOffset'>
+  /** Records at this offset or later are skipped. */
+  readonly endOffset?: number
+}
+
+export interface DecoderOptions {
+  readonly table: TableDefinition
+  /** The value and metadata columns of each chunk. Values are not parsed unless one of these columns needs it. */
+  readonly columns: readonly string[]
+  readonly onBadRecord: (partition: number, offset: number, problem: string) => void
+}
+
+type Decoded = Result<Buffer, string> | undefined
+
+export function skimBatch(place: TopicPartition, bytes: Buffer, header: BatchHeader): SkimmedRecords {
+  try {
+    return skimRecords(bytes, header, BATCH_BYTES_MAX)
+  } catch (cause) {
+    if (!(cause instanceof ProtocolError)) throw cause
+    const message = `The batch at offset ${header.baseOffset} of ${partitionText(place)} cannot be decoded: ${cause.message}`
+    throw new KafkaError(message, { retriable: false, cause })
+  }
+}
+
+/** Converts record batches to chunks of typed columns. */
+export class RecordDecoder {
+  readonly #options: DecoderOptions
+  readonly #rowReader: RowReader | undefined
+  readonly #keySchemas: SchemaDecoder | undefined
+  readonly #valueSchemas: SchemaDecoder | undefined
+  readonly #metadata
+  #rows = 0
+  #bytes = 0
+
+  constructor(context: Pick<ChildContext, 'call'>, options: DecoderOptions) {
+    const { table, columns } = options
+    const has = (name: string): boolean => columns.includes(name)
+    const ifUsed = <Kind extends Vector>(name: string, vector: Kind): Kind | undefined =>
+      has(name) ? vector : undefined
+    const parsesValues = has('_error') || has('_value') || table.columns.some(({ name }) => has(name))
+    this.#options = options
+    this.#rowReader = parsesValues ? new RowReader(table, has) : undefined
+    this.#valueSchemas = parsesValues ? new SchemaDecoder(context, `${table.topic}-value`) : undefined
+    this.#keySchemas = table.hasKeySchema && has('_key') ? new SchemaDecoder(context, `${table.topic}-key`) : undefined
+    this.#metadata = {
+      _partition: ifUsed('_partition', new Vector(4)),
+      _offset: ifUsed('_offset', new Vector(8)),
+      _timestamp: ifUsed('_timestamp', new Vector(8)),
+      _key: ifUsed('_key', new StringVector()),
+      _headers: ifUsed('_headers', new HeadersVector()),
+      _value: ifUsed('_value', new StringVector()),
+      _error: ifUsed('_error', new StringVector())
+    }
+  }
+
+  /** Yields each chunk that becomes full. The remaining rows are kept for the next call or for `flush`. */
+  async *decode({ place, records, endOffset = Infinity }: PartitionRecords): AsyncGenerator<Chunk> {
+    for (const header of records.batches) {
+      if (header.baseOffset >= endOffset) return
+      const batch = skimBatch(place, records.bytes, header)
+      const range = { partition: place.partition, from: records.fromOffset, end: endOffset, index: 0 }
+      while (range.index < batch.records.length) {
+        await this.#addRecords(batch, header, range)
+        if (this.#isFull()) yield this.flush()!
+      }
+    }
+  }
+
+  /** Returns the rows that are not part of a chunk yet, if there are any. */
+  flush(): Chunk | undefined {
+    const rows = this.#rows
+    if (rows === 0) return undefined
+    this.#rows = this.#bytes = 0
+    const { table, columns } = this.#options
+    const values = this.#rowReader?.take(rows)
+    const metadata: Record<string, Vector | undefined> = this.#metadata
+    const vectorOf = (name: string) =>
+      values?.[table.columns.findIndex((column) => column.name === name)] ?? metadata[name]!.take(rows)
+    return { rows, columns: columns.map(vectorOf) }
+  }
+
+  #isFull(): boolean {
+    return this.#rows === CHUNK_ROWS_MAX || this.#bytes >= CHUNK_BYTES_MAX
+  }
+
+  /** Stops when the chunk is full. It also stops if a schema must be loaded, and then returns a promise. */
+  #addRecords(
+    { bytes, records }: SkimmedRecords,
+    header: BatchHeader,
+    range: { readonly partition: number; readonly from: number; readonly end: number; index: number }
+  ): Promise<void> | undefined {
+    const { _partition: partitions, _offset: offsets, _timestamp: timestamps, _headers: headers } = this.#metadata
+    const isAppendTime = hasLogAppendTime(header.attributes)
+    for (; range.index < records.length && !this.#isFull(); range.index++) {
+      const record = records[range.index]!
+      const offset = header.baseOffset + record.offsetDelta
+      if (offset < range.from || offset >= range.end) continue
+      const key = decodeField(this.#keySchemas, 'key', bytes, record)
+      if (key !== undefined && !('ok' in key)) return this.#keySchemas!.load(key)
+      const value = decodeField(this.#valueSchemas, 'value', bytes, record)
+      if (value !== undefined && !('ok' in value)) return this.#valueSchemas!.load(value)
+      const row = this.#rows++
+      this.#bytes += record.end - record.start + (value?.ok ? value.value.length : 0)
+      partitions?.setInteger(row, range.partition)
+      offsets?.setInteger(row, offset)
+      if (timestamps)
+        setTimestamp(timestamps, row, isAppendTime ? header.maxTimestamp : header.baseTimestamp + record.timestampDelta)
+      headers?.setHeaders(row, bytes, record)
+      this.#setKey(row, bytes, record, key)
+      const problem = this.#setValue(row, bytes, record, value)
+      if (problem === undefined) continue
+      this.#metadata._error?.setText(row, problem)
+      this.#options.onBadRecord(range.partition, offset, problem)
+    }
+    return undefined
+  }
+
+  #setKey(row: number, bytes: Buffer, { keyStart, keyBytes }: SkimmedRecord, decoded: Decoded): void {
+    const keys = this.#metadata._key
+    if (keys === undefined || keyBytes < 0) return
+    if (decoded?.ok !== true) return setPrintable(keys, row, bytes, keyStart, keyStart + keyBytes)
+    const json = decoded.value
+    const isPlainString = json.length > 1 && json[0] === QUOTE && json.at(-1) === QUOTE && !json.includes('\\')
+    setPrintable(keys, row, json, isPlainString ? 1 : 0, json.length - (isPlainString ? 1 : 0))
+  }
+
+  #setValue(row: number, batch: Buffer, record: SkimmedRecord, decoded: Decoded): string | undefined {
+    const reader = this.#rowReader
+    if (reader === undefined || record.valueBytes < 0) return undefined
+    const bytes = decoded?.ok ? decoded.value : batch
+    const start = decoded?.ok ? 0 : record.valueStart
+    const end = decoded?.ok ? bytes.length : start + record.valueBytes
+    const isUndecodable = decoded?.ok === false && this.#options.table.wholeValue !== 'text'
+    const problem = isUndecodable
+      ? `the value cannot be decoded: ${decoded.error}`
+      : reader.read(row, bytes, start, end)
+    const values = this.#metadata._value
+    if (values !== undefined && (isUndecodable || !reader.isDeletion)) setPrintable(values, row, bytes, start, end)
+    return problem
+  }
+}
+
+function decodeField(
+  schemas: SchemaDecoder | undefined,
+  field: 'key' | 'value',
+  bytes: Buffer,
+  record: SkimmedRecord
+): Decoded | SchemaTag {
+  const start = field === 'key' ? record.keyStart : record.valueStart
+  const length = field === 'key' ? record.keyBytes : record.valueBytes
+  if (schemas === undefined || length < 0) return undefined
+  const header = headerOf(bytes, record, schemaHeaderNames[field])
+  // A schema prefix starts with 0 or 1.
+  return header == null && bytes[start]! > 1 ? undefined : schemas.decode(bytes.subarray(start, start + length), header)
+}
+
+/** The timestamp -1 means that the record has none. */
+function setTimestamp(vector: Vector, row: number, timeMs: number): void {
+  if (timeMs === -1 || Math.abs(timeMs) > TIMESTAMP_MS_MAX) return
+  if (Number.isSafeInteger(timeMs * 1000)) vector.setInteger(row, timeMs * 1000)
+  else vector.setBigInteger(row, BigInt(timeMs) * 1000n)
+}

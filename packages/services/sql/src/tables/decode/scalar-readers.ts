@@ -1,0 +1,170 @@
+import { parseDecimal, scaledInteger } from '@gregor/schemas'
+import { type ColumnPlace, ColumnReader } from './column-reader.ts'
+import { type JsonCursor, literals, QUOTE, startsNumber } from './json-cursor.ts'
+import { parseDate, parseTime, parseTimestamp } from './times.ts'
+import { StringVector, Vector } from './vector.ts'
+
+const DAY_MICROS = 86_400e6
+const DIGITS_MAX = 39
+
+export function scalarReader(place: ColumnPlace): ColumnReader {
+  const [, precision, scale] = /^DECIMAL\((\d+), ?(\d+)\)$/.exec(place.type) ?? []
+  if (precision !== undefined) return decimalReader(place, Number(precision), Number(scale))
+  const signed = (bits: bigint) => ({ min: -(1n << (bits - 1n)), max: (1n << (bits - 1n)) - 1n, scale: 0 })
+  switch (place.type) {
+    case 'BOOLEAN':
+      return new BooleanReader(place, new Vector(1))
+    case 'INTEGER':
+      return new ExactReader(place, new Vector(4), signed(32n))
+    case 'BIGINT':
+      return new ExactReader(place, new Vector(8), signed(64n))
+    case 'UBIGINT':
+      return new ExactReader(place, new Vector(8), { min: 0n, max: (1n << 64n) - 1n, scale: 0 })
+    case 'HUGEINT':
+      return new ExactReader(place, new Vector(16), signed(128n))
+    case 'FLOAT':
+      return new FloatReader(place, new Vector(4))
+    case 'DOUBLE':
+      return new FloatReader(place, new Vector(8))
+    case 'VARCHAR':
+      return new TextReader(place, new StringVector())
+    case 'BLOB':
+      return new Base64Reader(place, new StringVector())
+    case 'JSON':
+      return new AnyReader(place, new StringVector())
+    case 'DATE':
+      return new TimeReader(place, new Vector(4), parseDate)
+    case 'TIME':
+      return new TimeReader(place, new Vector(8), parseTimeOfDay)
+    case 'TIMESTAMP':
+      return new TimeReader(place, new Vector(8), parseTimestamp)
+    default:
+      throw new TypeError(`a record's field cannot have the type ${place.type}`)
+  }
+}
+
+function parseTimeOfDay(text: string): number | undefined {
+  const micros = parseTime(text)
+  return micros === undefined ? undefined : (micros + DAY_MICROS) % DAY_MICROS
+}
+
+function decimalReader(place: ColumnPlace, precision: number, scale: number): ColumnReader {
+  const max = 10n ** BigInt(precision) - 1n
+  const width = precision <= 4 ? 2 : precision <= 9 ? 4 : precision <= 18 ? 8 : 16
+  return new ExactReader(place, new Vector(width), { min: -max, max, scale })
+}
+
+class BooleanReader extends ColumnReader {
+  protected convert(cursor: JsonCursor, _first: number, row: number): boolean {
+    const isTrue = cursor.accept(literals.true)
+    if (!isTrue && !cursor.accept(literals.false)) return false
+    this.vector.data.setUint8(row, isTrue ? 1 : 0)
+    this.vector.setValid(row)
+    return true
+  }
+}
+
+interface Range {
+  readonly min: bigint
+  readonly max: bigint
+  readonly scale: number
+}
+
+/** Reads integers and decimals. It accepts `1.0` and `1e3` as integers, but never rounds. */
+class ExactReader extends ColumnReader {
+  readonly #range: Range
+  /** The integers that can be stored without using a bigint. */
+  readonly #smallMin: number
+  readonly #smallMax: number
+
+  constructor(place: ColumnPlace, vector: Vector, range: Range) {
+    super(place, vector)
+    const isSimple = range.scale === 0 && (vector.width === 4 || vector.width === 8)
+    this.#range = range
+    this.#smallMin = isSimple ? Number(range.min) : Infinity
+    this.#smallMax = Number(range.max)
+  }
+
+  protected convert(cursor: JsonCursor, first: number, row: number): boolean {
+    if (!startsNumber(first)) return false
+    const start = cursor.at
+    const small = cursor.number()
+    if (cursor.isSmallInteger && small >= this.#smallMin && small <= this.#smallMax) {
+      this.vector.setInteger(row, small)
+      return true
+    }
+    const { min, max, scale } = this.#range
+    const value = scaledInteger(parseDecimal(cursor.bytes.toString('latin1', start, cursor.at))!, scale, DIGITS_MAX)
+    if (value === undefined || value < min || value > max) return false
+    this.vector.setBigInteger(row, value)
+    return true
+  }
+}
+
+/** JSON has no literals for these numbers, so Gregor's codecs print them as strings. */
+export const nonFiniteNames = ['NaN', 'Infinity', '-Infinity']
+
+class FloatReader extends ColumnReader {
+  protected convert(cursor: JsonCursor, first: number, row: number): boolean {
+    const { vector } = this
+    let value: number
+    if (startsNumber(first)) {
+      value = cursor.number()
+      if (!Number.isFinite(vector.width === 4 ? Math.fround(value) : value)) return false
+    } else {
+      const name = first === QUOTE ? cursor.text() : ''
+      if (!nonFiniteNames.includes(name)) return false
+      value = Number(name)
+    }
+    if (vector.width === 4) vector.data.setFloat32(row * 4, value, true)
+    else vector.data.setFloat64(row * 8, value, true)
+    vector.setValid(row)
+    return true
+  }
+}
+
+class TextReader extends ColumnReader<StringVector> {
+  protected convert(cursor: JsonCursor, first: number, row: number): boolean {
+    if (first !== QUOTE) return false
+    const start = cursor.skipString()
+    if (!this.place.isKept) return true
+    if (cursor.hasEscapes) this.vector.setText(row, cursor.textFrom(start))
+    else this.vector.setBytes(row, cursor.bytes, start, cursor.at - 1)
+    return true
+  }
+}
+
+class Base64Reader extends ColumnReader<StringVector> {
+  protected convert(cursor: JsonCursor, first: number, row: number): boolean {
+    const text = first === QUOTE ? cursor.text() : undefined
+    if (text === undefined || !/^[\w+/-]*={0,2}$/.test(text)) return false
+    const bytes = Buffer.from(text, 'base64')
+    this.vector.setBytes(row, bytes, 0, bytes.length)
+    return true
+  }
+}
+
+class AnyReader extends ColumnReader<StringVector> {
+  protected convert(cursor: JsonCursor, _first: number, row: number): boolean {
+    const start = cursor.at
+    cursor.skipValue()
+    if (this.place.isKept) this.vector.setBytes(row, cursor.bytes, start, cursor.at)
+    return true
+  }
+}
+
+class TimeReader extends ColumnReader {
+  readonly #parse: (text: string) => number | bigint | undefined
+
+  constructor(place: ColumnPlace, vector: Vector, parse: (text: string) => number | bigint | undefined) {
+    super(place, vector)
+    this.#parse = parse
+  }
+
+  protected convert(cursor: JsonCursor, first: number, row: number): boolean {
+    const value = first === QUOTE ? this.#parse(cursor.text()) : undefined
+    if (typeof value === 'number') this.vector.setInteger(row, value)
+    else if (value !== undefined) this.vector.setBigInteger(row, value)
+    return value !== undefined
+  }
+}

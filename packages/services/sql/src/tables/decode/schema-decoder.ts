@@ -1,0 +1,63 @@
+import { err, ok, type Result } from '@gregor/base'
+import type { ChildContext } from '@gregor/jobs'
+import { readPayload, readSchemaTag, schemaHeaders, type SchemaTag, type SchemaType } from '@gregor/schemas'
+import type { PayloadCodec } from '@gregor/schemas/engine'
+import { ask } from '../calls.ts'
+
+/** Binary data can look like a different schema id in every record, so the number of lookups is limited. */
+const FAILED_LOOKUPS_MAX = 1000
+
+export const schemaHeaderNames = { key: Buffer.from(schemaHeaders.key), value: Buffer.from(schemaHeaders.value) }
+
+const nameOf = (tag: SchemaTag): number | string => ('id' in tag ? tag.id : tag.guid)
+
+/** Converts keys or values to JSON, each with the schema that it was written with. */
+export class SchemaDecoder {
+  readonly #context: Pick<ChildContext, 'call'>
+  readonly #subject: string
+  readonly #codecs = new Map<number | string, Result<{ type: SchemaType; codec: PayloadCodec }, string>>()
+  #failedLookups = 0
+
+  constructor(context: Pick<ChildContext, 'call'>, subject: string) {
+    this.#context = context
+    this.#subject = subject
+  }
+
+  /** Returns undefined if the data names no schema. If it returns a tag, call `load` and try again. */
+  decode(data: Buffer, header: Buffer | null | undefined): Result<Buffer, string> | SchemaTag | undefined {
+    const tag = readSchemaTag(data, header)
+    // An eight-byte number often looks like schema id 0, which is never valid.
+    if (tag === undefined || ('id' in tag && tag.id <= 0)) return undefined
+    const known = this.#codecs.get(nameOf(tag))
+    if (known === undefined)
+      return this.#failedLookups < FAILED_LOOKUPS_MAX ? tag : err('too many records refer to unknown schemas')
+    if (!known.ok) return known
+    const { type, codec } = known.value
+    const payload = readPayload(type, data, header)
+    if (payload === undefined) return err(`it does not identify a message type of schema ${nameOf(tag)}`)
+    if (type === 'JSON') return ok(payload.bytes as Buffer)
+    const text = codec.decode(payload, { typed: true })
+    return text.ok ? ok(Buffer.from(text.value)) : err(`it does not match schema ${nameOf(tag)}: ${text.error.message}`)
+  }
+
+  async load(tag: SchemaTag): Promise<void> {
+    const source = await ask(this.#context, 'sql.schema', { tag, subject: this.#subject })
+    if (!source.ok) {
+      this.#failedLookups++
+      return void this.#codecs.set(nameOf(tag), source)
+    }
+    const codec = (await import('@gregor/schemas/engine')).compileCodec(source.value)
+    this.#codecs.set(
+      nameOf(tag),
+      codec.ok ? ok({ type: source.value.type, codec: codec.value }) : err(codec.error.message)
+    )
+  }
+
+  /** Like `decode`, but loads the schema if necessary. */
+  async loadAndDecode(data: Buffer, header: Buffer | null | undefined): Promise<Result<Buffer, string> | undefined> {
+    const decoded = this.decode(data, header)
+    if (decoded === undefined || 'ok' in decoded) return decoded
+    await this.load(decoded)
+    return this.loadAndDecode(data, header)
+  }
+}

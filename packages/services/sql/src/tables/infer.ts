@@ -1,0 +1,81 @@
+import { isUtf8 } from 'node:buffer'
+import {
+  integerOf,
+  isJsonArray,
+  isJsonObject,
+  type Json,
+  JsonNumber,
+  type JsonObject,
+  parseJson
+} from '@gregor/schemas'
+import type { ValueType } from '@gregor/schemas/engine'
+import { groupBy } from '@gregor/base'
+import { columnsOf, textColumns, type ValueColumns } from './columns.ts'
+import { nonFiniteNames } from './decode/scalar-readers.ts'
+import { parseTimestamp } from './decode/times.ts'
+
+const COLUMNS_MAX = 1000
+/** A nested object with more distinct keys is treated as a map. */
+const MEMBERS_MAX = 200
+const DEPTH_MAX = 16
+/** If at least this share of a field's values has the same type, the other values are considered wrong. */
+const MAJORITY = 2 / 3
+/** If at least this share of the records are JSON objects, the other records are considered bad. */
+const OBJECTS_MIN = 1 / 3
+
+/** Derives the columns from the values of some records. */
+export function inferColumns(values: readonly Buffer[]): ValueColumns {
+  const parsed = values.flatMap((bytes) => {
+    const json = isUtf8(bytes) ? parseJson(bytes.toString()) : undefined
+    return json?.ok ? [json.value] : []
+  })
+  const objects = parsed.filter((json) => isJsonObject(json))
+  if (objects.length > 0 && objects.length >= values.length * OBJECTS_MIN) return columnsOf(objectType(objects, 0))
+  return parsed.length > 0 && parsed.length === values.length ? columnsOf(typeOf(parsed, 1)) : textColumns
+}
+
+function kindOf(json: Json): string {
+  if (json instanceof JsonNumber || nonFiniteNames.includes(json as string)) return 'number'
+  return isJsonArray(json) ? 'array' : typeof json
+}
+
+function typeOf(all: readonly Json[], depth: number): ValueType {
+  const present = all.filter((json) => json !== null)
+  if (present.length === 0 || depth > DEPTH_MAX) return { kind: 'any' }
+  const strings = present.filter((json) => typeof json === 'string')
+  const groups = strings.length === present.length ? [['string', strings] as const] : [...groupBy(present, kindOf)]
+  const [kind, values = []] = groups.find(([, own]) => own.length >= present.length * MAJORITY) ?? []
+  switch (kind) {
+    case 'boolean':
+      return { kind }
+    case 'string':
+      return { kind: strings.every((text) => parseTimestamp(text) !== undefined) ? 'timestamp' : kind }
+    case 'number':
+      return numberType(values)
+    case 'array':
+      return { kind: 'list', element: typeOf((values as Json[][]).flat(), depth + 1) }
+    case 'object':
+      return objectType(values as JsonObject[], depth)
+    default:
+      return { kind: 'any' }
+  }
+}
+
+function numberType(values: readonly Json[]): ValueType {
+  const integers = values.map((json) =>
+    json instanceof JsonNumber && !/[.e]/i.test(json.text) ? integerOf(json) : undefined
+  )
+  const fits = (bits: number): boolean =>
+    integers.every((value) => value !== undefined && BigInt.asIntN(bits, value) === value)
+  return { kind: fits(64) ? 'int64' : fits(128) ? 'int128' : 'double' }
+}
+
+function objectType(objects: readonly JsonObject[], depth: number): ValueType {
+  const entries = objects.flatMap((object) => [...object])
+  const byName = [...groupBy(entries, ([name]) => name)]
+  const valuesOf = (own: typeof entries): Json[] => own.map(([, value]) => value)
+  if (depth > 0 && byName.length > MEMBERS_MAX) return { kind: 'map', element: typeOf(valuesOf(entries), depth + 1) }
+  const frequent = new Set(byName.toSorted(([, a], [, b]) => b.length - a.length).slice(0, COLUMNS_MAX))
+  const fields = byName.filter((field) => frequent.has(field))
+  return { kind: 'record', fields: fields.map(([name, own]) => ({ name, type: typeOf(valuesOf(own), depth + 1) })) }
+}

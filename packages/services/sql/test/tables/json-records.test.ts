@@ -1,0 +1,196 @@
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import fc from 'fast-check'
+import { DuckDatabase } from '../../src/io/duckdb.ts'
+import { inferColumns } from '../../src/tables/infer.ts'
+import { latestOf } from '../../src/tables/latest.ts'
+import { load, parsed } from './load.ts'
+
+let db: DuckDatabase
+beforeAll(async () => void (db = await DuckDatabase.open()))
+afterAll(() => db.close())
+
+const infer = (...texts: string[]) => inferColumns(texts.map((text) => Buffer.from(text)))
+const typesOf = (...texts: string[]) => infer(...texts).columns.map(({ name, type }) => `${name} ${type}`)
+const column = (type: string) => ({ columns: [{ name: 'a', type }] })
+
+describe('inferred columns', () => {
+  test('each JSON type has an SQL type', () => {
+    expect(
+      typesOf(
+        '{"i":1,"d":1,"h":1,"s":"x","t":"2026-01-02T03:04:05Z","n":null,"o":{"l":[true]},"e":{}}',
+        '{"d":1.5,"h":9223372036854775808}'
+      )
+    ).toEqual([
+      'i BIGINT',
+      'd DOUBLE',
+      'h HUGEINT',
+      's VARCHAR',
+      't TIMESTAMP',
+      'n JSON',
+      'o STRUCT("l" BOOLEAN[])',
+      'e JSON'
+    ])
+  })
+
+  test('a few wrong values do not change a type, but mixed values become JSON', () => {
+    expect(typesOf('{"a":1,"b":1}', '{"a":2,"b":"x"}', '{"a":"n/a","b":[]}', 'oops')).toEqual(['a BIGINT', 'b JSON'])
+  })
+
+  test('values that are not objects, and empty topics, have the column value', async () => {
+    expect([typesOf('1', '2'), typesOf('1', 'text'), typesOf()]).toEqual([
+      ['value BIGINT'],
+      ['value VARCHAR'],
+      ['value VARCHAR']
+    ])
+    expect(parsed(await load(db, infer('text'), ['é', Buffer.of(0xff, 0x41)], { metadata: [] }))).toEqual([
+      { value: 'é' },
+      { value: '\\xFFA' }
+    ])
+  })
+
+  test('names that differ only by case, collide with metadata or need quoting keep their values', async () => {
+    const text = '{"a":1,"A":2,"A_1":3,"_OFFSET":4,"x \\"y\\", (z)":{"b":5,"B":6,"":7},"__proto__":8}'
+    expect(await load(db, infer(text), [text], { metadata: ['_offset'] })).toEqual([
+      '{"a":1,"A_2":2,"A_1":3,"_OFFSET_1":4,"x \\"y\\", (z)":{"b":5,"B_1":6,"_":7},"__proto__":8,"_offset":0}'
+    ])
+  })
+})
+
+describe('values', () => {
+  test.each([
+    ['BIGINT', '9223372036854775807', '9223372036854775807'],
+    ['BIGINT', '-4294967297', '-4294967297'],
+    ['BIGINT', '1.0e3', '1000'],
+    ['HUGEINT', '-9223372036854775809', '-9223372036854775809'],
+    ['DECIMAL(4,2)', '-1.5', '-1.5'],
+    ['DECIMAL(38,6)', '12345678901234567890.123456', '12345678901234567890.123456'],
+    ['FLOAT', '1.1', '1.1'],
+    ['DOUBLE[]', '["NaN","-Infinity",null]', '["NaN","-Infinity",null]'],
+    ['TIMESTAMP', '"2026-01-02T03:04:05.25+02:00"', '"2026-01-02T01:04:05.25Z"'],
+    ['MAP(VARCHAR, TIMESTAMP)', '{"k":"1969-12-31 23:59:59"}', '{"k":"1969-12-31T23:59:59Z"}'],
+    [
+      'STRUCT(d DATE, t TIME, b BLOB)',
+      '{"b":"/wA=","t":"01:02:03.5","d":"2024-02-29"}',
+      '{"d":"2024-02-29","t":"01:02:03.5","b":"/wA="}'
+    ],
+    ['STRUCT(x BIGINT, y BIGINT)', '{"x":1},"a":{"y":2}', '{"x":null,"y":2}']
+  ])('%s reads %s', async (type, json, expected) => {
+    expect(await load(db, column(type), [`{"a":${json}}`])).toEqual([`{"a":${expected},"_error":null}`])
+  })
+
+  test.each([
+    ['BIGINT', '1.5'],
+    ['BIGINT', '"12"'],
+    ['BIGINT', 'true'],
+    ['BIGINT', '9223372036854775808'],
+    ['INTEGER', '2147483648'],
+    ['DECIMAL(4,2)', '1.234'],
+    ['DOUBLE', '1e999'],
+    ['VARCHAR', '{"x":1}'],
+    ['BOOLEAN', '1'],
+    ['TIMESTAMP', '"2026-02-30T00:00:00Z"']
+  ])('%s reports %s as an error', async (type, json) => {
+    expect(parsed(await load(db, column(type), [`{"a":${json}}`]))).toEqual([
+      { a: null, _error: `a must be ${type}, but is ${json}` }
+    ])
+  })
+
+  test('a nested value of the wrong type is reported, and the other values are kept', async () => {
+    expect(
+      parsed(await load(db, column('STRUCT(b BIGINT[])'), ['{"a":{"b":[1,"x",3]}}', '[1]', '{"a":{"b":[1]},}', null]))
+    ).toEqual([
+      { a: { b: [1, null, 3] }, _error: 'a.b must be BIGINT, but is "x"' },
+      { a: null, _error: 'the value must be an object, but is [1]' },
+      { a: null, _error: 'the value is not valid JSON' },
+      { a: null, _error: null }
+    ])
+  })
+
+  test('metadata columns', async () => {
+    const record = {
+      key: Buffer.of(0, 0x80),
+      value: Buffer.from('{"a": 1}'),
+      headers: [
+        { key: 'h', value: Buffer.from('a long header value') },
+        { key: 'n', value: null }
+      ]
+    }
+    const metadata = ['_partition', '_offset', '_timestamp', '_key', '_headers', '_value']
+    expect(parsed(await load(db, column('BIGINT'), [null, record], { metadata }))[1]).toEqual({
+      a: 1,
+      _partition: 3,
+      _offset: 1,
+      _timestamp: '1970-01-01T00:00:01Z',
+      _key: '\\x00\\x80',
+      _value: '{"a": 1}',
+      _headers: [
+        { key: 'h', value: 'a long header value' },
+        { key: 'n', value: null }
+      ]
+    })
+  })
+
+  test('many rows with long lists span several chunks', async () => {
+    const rows = Array.from({ length: 5000 }, (_, index) => ({
+      a: Array.from({ length: index % 7 }, (_, at) => ({ s: `${'é'.repeat(at * 9)}${index}` }))
+    }))
+    expect(
+      await load(
+        db,
+        column('STRUCT(s VARCHAR)[]'),
+        rows.map((row) => JSON.stringify(row)),
+        { metadata: [] }
+      )
+    ).toEqual(rows.map((row) => JSON.stringify(row)))
+  })
+
+  test('damaged JSON is accepted exactly if JSON.parse accepts it, and gives the same values', async () => {
+    const value = fc.record({
+      s: fc.string({ unit: 'grapheme' }),
+      d: fc.double({ noNaN: true, noDefaultInfinity: true }),
+      x: fc.jsonValue({ maxDepth: 2 })
+    })
+    const damaged = fc
+      .tuple(value, fc.nat(), fc.constantFrom('', '', ...'",:\\{}[]0-.e \n'), fc.nat(1))
+      .map(([object, at, inserted, removed]) => {
+        const characters = Array.from(JSON.stringify(object))
+        return characters.toSpliced(at % characters.length, removed, inserted).join('')
+      })
+    const table = {
+      columns: [
+        { name: 's', type: 'VARCHAR' },
+        { name: 'd', type: 'DOUBLE' }
+      ]
+    }
+    const check = async (texts: string[]) => {
+      for (const [index, row] of parsed(await load(db, table, texts)).entries()) {
+        const expected = (await Promise.resolve(texts[index]!)
+          .then(JSON.parse)
+          .catch(() => undefined)) as Record<string, unknown> | undefined
+        expect(row['_error'] === 'the value is not valid JSON').toBe(expected === undefined)
+        if (row['_error'] === null)
+          expect(row).toEqual({ s: expected!['s'] ?? null, d: expected!['d'] ?? null, _error: null })
+      }
+    }
+    await fc.assert(fc.asyncProperty(fc.array(damaged, { minLength: 50, maxLength: 50 }), check), {
+      numRuns: 100,
+      seed: 1
+    })
+  })
+})
+
+describe('latestOf', () => {
+  const event = (op: string, after: unknown) => ({ before: null, after, source: { db: 'shop' }, op })
+
+  test.each([
+    ['a plain event', (value: unknown) => value],
+    ['an event with its schema', (payload: unknown) => ({ schema: { type: 'struct' }, payload })]
+  ])("unwraps Debezium's envelope in %s", async (_, wrap) => {
+    const texts = [event('c', { id: 1, _key: 'x' }), event('d', null)].map((value) => JSON.stringify(wrap(value)))
+    const table = latestOf({ topic: 't', isCompacted: false, ...infer(...texts) })
+    expect(parsed(await load(db, table, texts, { metadata: ['_value'] }))).toEqual([
+      { id: 1, _key_1: 'x', _value: texts[0] },
+      { id: null, _key_1: null, _value: null }
+    ])
+  })
+})

@@ -1,0 +1,37 @@
+import type { AvroType } from './model.ts'
+
+interface TimeUnit {
+  readonly kind: 'date' | 'time' | 'timestamp'
+  readonly nanos: bigint
+}
+
+const [MILLI, MICRO] = [1_000_000n, 1000n]
+const SECOND = 1000n * MILLI
+const DAY = 86_400n * SECOND
+
+const intUnits = new Map<unknown, TimeUnit>([
+  ['date', { kind: 'date', nanos: DAY }],
+  ['time-millis', { kind: 'time', nanos: MILLI }]
+])
+const longUnits = new Map<unknown, TimeUnit>([['time-micros', { kind: 'time', nanos: MICRO }]])
+for (const [unit, nanos] of Object.entries({ millis: MILLI, micros: MICRO, nanos: 1n }))
+  for (const prefix of ['', 'local-']) longUnits.set(`${prefix}timestamp-${unit}`, { kind: 'timestamp', nanos })
+
+/** Returns undefined unless the type is one of the logical types for dates and times. */
+export function timeUnitOf(type: AvroType): TimeUnit | undefined {
+  if (type.kind !== 'int' && type.kind !== 'long') return undefined
+  return (type.kind === 'int' ? intUnits : longUnits).get(type.properties.get('logicalType'))
+}
+
+/** Prints a JSON string in ISO 8601 format. A value that is out of range is printed as a number. */
+export function printTime({ kind, nanos }: TimeUnit, amount: number | bigint): string {
+  const total = BigInt(amount) * nanos
+  const fraction = ((total % SECOND) + SECOND) % SECOND
+  const date = new Date(Number((total - fraction) / MILLI))
+  const year = date.getUTCFullYear()
+  if (kind === 'time' ? total < 0n || total >= DAY : !(year >= 0 && year <= 9999)) return String(amount)
+  const text = date.toISOString()
+  if (kind === 'date') return `"${text.slice(0, 10)}"`
+  const digits = `.${String(fraction).padStart(9, '0')}`.replace(/\.?0*$/, '')
+  return kind === 'time' ? `"${text.slice(11, 19)}${digits}"` : `"${text.slice(0, 19)}${digits}Z"`
+}
