@@ -6,6 +6,9 @@ export interface QueryProgress {
   readonly bytesRead: number
   /** An upper bound, from the offsets at the start of the query. */
   readonly recordsTotal: number
+  /** Only with `follow=true`: the records that were late, unreadable or made an expression fail, and the last reason. */
+  readonly rejectedRecords?: number
+  readonly lastRejection?: string
 }
 
 export interface QuerySummary {

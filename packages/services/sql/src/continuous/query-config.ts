@@ -1,6 +1,6 @@
 import type { Column } from '../engine/database.ts'
 import type { TableDefinition } from '../tables/table.ts'
-import type { QueryText } from './plan/plan.ts'
+import type { PlanInput, QueryText } from './plan/plan.ts'
 
 export const SQL_JOB_KIND = 'sql'
 
@@ -23,12 +23,14 @@ export const DEFAULT_IDLE_MS = 10_000
 /** An input topic as it was when the query was created or last replaced. */
 export interface InputStart {
   readonly topic: string
+  readonly role: PlanInput['role']
   readonly topicId: string
   /** The query reads nothing before these offsets, which are indexed by partition. */
   readonly offsets: readonly number[]
 }
 
 export interface QueryOutput {
+  readonly topicId: string
   readonly columns: readonly Column[]
   /** The columns that make up the record key of a view. */
   readonly key: readonly string[]
@@ -45,10 +47,7 @@ export interface QueryConfig {
   readonly select: string
   readonly options: QueryOptions
   readonly tables: readonly TableDefinition[]
-  /** Identifies the saved state and offsets. It changes when CREATE OR REPLACE computes the result anew. */
-  readonly computation: string
   readonly hasState: boolean
-  /** In the order of the plan's inputs. */
   readonly starts: readonly InputStart[]
   readonly output: QueryOutput
 }

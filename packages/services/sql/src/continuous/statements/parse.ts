@@ -88,6 +88,12 @@ function parseName(scanner: Scanner): Named {
     const rule = `start with a letter or digit, and have at most ${NAME_LENGTH_MAX} letters, digits, ".", "_" and "-"`
     throw new SqlError('invalid', `A query's name is also the name of its topic. It must ${rule}.`, position)
   }
+  if (name.endsWith('.rejected'))
+    throw new SqlError(
+      'invalid',
+      'Names that end in .rejected are reserved for the topics of rejected records.',
+      position
+    )
   return { name, namePosition: position }
 }
 

@@ -1,0 +1,66 @@
+import type { ChildContext, JobDefinition } from '@gregor/jobs'
+import { SqlError } from '../sql-error.ts'
+import type { CallOutcome } from '../tables/calls.ts'
+import type { QueryConfig } from './query-config.ts'
+
+export interface UpstreamProgress {
+  /** Whether the query, and each query before it in a chain, is running and has read its input to the end. */
+  readonly isCurrent: boolean
+  readonly watermarkMs: number | null
+}
+
+export interface RunSettings {
+  readonly stateBytesMax: number
+  /** The limit for DuckDB, which is part of the limit for the process. */
+  readonly memoryBytes: number
+}
+
+export interface QueryStatus {
+  readonly name: string
+  readonly state: string
+  readonly lag: number | null
+  readonly error: string | null
+  readonly details: Readonly<Record<string, string | number | null>>
+  readonly config: QueryConfig
+}
+
+/** What a running query can ask its broker. */
+export interface RunCalls {
+  'sql.settings': (input: null) => RunSettings
+  /** Returns null if the topic is not the output of a query. */
+  'sql.upstream': (input: { readonly topic: string }) => UpstreamProgress | null
+  /** The topic's max.message.bytes. */
+  'sql.messageBytesMax': (input: { readonly topic: string }) => number
+}
+
+/** What a statement can ask its broker. The broker checks the caller's permissions. */
+export interface StatementCalls {
+  'sql.query': (input: { readonly name: string }) => (JobDefinition<QueryConfig> & { readonly groupId: string }) | null
+  'sql.queries': (input: null) => QueryStatus[]
+  /** Throws unless the caller may create a query with this name and these inputs. */
+  'sql.checkCreate': (input: {
+    readonly name: string
+    readonly topics: readonly string[]
+    readonly isNew: boolean
+  }) => null
+  'sql.registerSchema': (input: { readonly subject: string; readonly schema: string }) => number
+  'sql.create': (input: { readonly name: string; readonly config: QueryConfig }) => null
+  'sql.replace': (input: {
+    readonly previous: JobDefinition<QueryConfig>
+    readonly config: QueryConfig
+    readonly keepState: boolean
+  }) => null
+  'sql.drop': (input: { readonly name: string }) => null
+}
+
+type Calls = RunCalls & StatementCalls
+
+export async function askBroker<Method extends keyof Calls>(
+  { call }: Pick<ChildContext, 'call'>,
+  method: Method,
+  input: Parameters<Calls[Method]>[0]
+): Promise<ReturnType<Calls[Method]>> {
+  const outcome = (await call(method, input)) as CallOutcome<ReturnType<Calls[Method]>>
+  if (outcome.ok) return outcome.value
+  throw new SqlError(outcome.error.kind, outcome.error.message)
+}

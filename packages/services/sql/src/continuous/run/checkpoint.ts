@@ -1,0 +1,49 @@
+import type { PlanInput, StateTable } from '../plan/plan.ts'
+
+/** State rows have JSON arrays as keys, so the two kinds of keys cannot collide. */
+export const checkpointKey = (task: number): string => `checkpoint ${task}`
+
+export interface SavedPartition {
+  readonly topic: string
+  readonly role: PlanInput['role']
+  readonly topicId: string
+  readonly partition: number
+  readonly offset: number
+  readonly newestMs: number | null
+}
+
+/** The last record that each commit writes to the state topic. */
+export interface Checkpoint {
+  /** The version of this record and of the state rows. */
+  readonly version: 1
+  readonly partitions: readonly SavedPartition[]
+  readonly watermarkMs: number | null
+  readonly rejectedRecords: number
+  readonly state: readonly (TableLayout & { readonly rows: number })[]
+}
+
+export interface TableLayout {
+  readonly name: string
+  readonly types: readonly string[]
+  /** The indexes of the key columns. */
+  readonly key: readonly number[]
+}
+
+export const layoutOf = ({ name, columns, key }: StateTable): TableLayout => ({
+  name,
+  types: columns.map(({ type }) => type),
+  key: key.map((wanted) => columns.findIndex((column) => column.name === wanted))
+})
+
+export function parseCheckpoint(text: string): Checkpoint {
+  const checkpoint = JSON.parse(text) as Checkpoint
+  if (checkpoint.version === 1) return checkpoint
+  throw new Error("The query's state was written by a newer version of Gregor. Upgrade this broker.")
+}
+
+export function hasLayout(checkpoint: Checkpoint, state: readonly StateTable[]): boolean {
+  const saved = checkpoint.state.map(({ name, types, key }) => ({ name, types, key }))
+  return JSON.stringify(saved) === JSON.stringify(state.map(layoutOf))
+}
+
+export const finiteOrNull = (timeMs: number): number | null => (Number.isFinite(timeMs) ? timeMs : null)

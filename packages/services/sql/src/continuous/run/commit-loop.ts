@@ -1,0 +1,179 @@
+import type { TaskContext } from '@gregor/jobs'
+import type { Database } from '../../engine/database.ts'
+import type { Plan } from '../plan/plan.ts'
+import { DEFAULT_IDLE_MS, DEFAULT_LATENESS_MS, type QueryConfig } from '../query-config.ts'
+import { type Checkpoint, finiteOrNull, layoutOf } from './checkpoint.ts'
+import type { Committer } from './committer.ts'
+import type { PackedRows } from './packed-rows.ts'
+import type { Restored } from './restore.ts'
+import { RunningQuery } from './running-query.ts'
+import { savedPartition, startOffset } from './start-offsets.ts'
+import { saveCache } from './state-cache.ts'
+import { StateTables } from './state-tables.ts'
+import type { Stepper } from './stepper.ts'
+
+/** Steps share a commit for this long while there is a backlog, or while they produce no output. */
+const COMMIT_INTERVAL_MS = 1000
+const REPORT_INTERVAL_MS = 1000
+const CACHE_INTERVAL_MS = 30_000
+/** The file is only rewritten if that saves a restore from reading at least this many records. */
+const UNCACHED_RECORDS_MIN = 50_000
+
+export interface LoopParts {
+  readonly plan: Plan
+  readonly database: Database
+  readonly stepper: Stepper
+  readonly committer: Committer
+  readonly restored: Restored
+  /** These two throw if the query must not continue. */
+  readonly checkState: (bytes: number) => void
+  readonly checkOutput: () => Promise<void>
+}
+
+/** Runs steps and commits them. */
+export class CommitLoop {
+  readonly #context: TaskContext<QueryConfig>
+  readonly #parts: LoopParts
+  readonly #state: StateTables
+  readonly #query: RunningQuery
+  #checkpoint: Checkpoint | undefined
+  #rejectedRecords: number
+  /** When the first step after the last commit ended. */
+  #uncommittedSinceMs: number | undefined
+  #hasOutput = false
+  #hasMoved = false
+  #cache: { readonly offset: number; readonly atMs: number }
+  #reportedAtMs = -Infinity
+  #outputCheckedAtMs = 0
+  readonly #startedAtMs: number
+
+  constructor(context: TaskContext<QueryConfig>, parts: LoopParts) {
+    const { plan, database, stepper, restored } = parts
+    const { config, taskCount } = context.job
+    const { checkpoint } = restored
+    this.#context = context
+    this.#parts = parts
+    this.#startedAtMs = this.#nowMs()
+    this.#checkpoint = checkpoint
+    this.#rejectedRecords = checkpoint?.rejectedRecords ?? 0
+    this.#cache = { offset: restored.cachedOffset, atMs: this.#nowMs() }
+    this.#state = new StateTables(database, plan.state)
+    parts.committer.stateOffset = restored.end
+    this.#query = new RunningQuery(context, {
+      plan,
+      stepper,
+      rules: {
+        latenessMs: config.options.latenessMs ?? DEFAULT_LATENESS_MS,
+        idleMs: config.options.idleMs ?? DEFAULT_IDLE_MS
+      },
+      saved: {
+        watermarkMs: checkpoint?.watermarkMs ?? -Infinity,
+        newestOf: ({ input, topicId, place: { partition } }) =>
+          savedPartition(checkpoint, { input, topicId, partition })?.newestMs ?? -Infinity
+      },
+      startOf: (input, topicId, partition) =>
+        partition % taskCount === context.task
+          ? startOffset(config, checkpoint, { input, topicId, partition })
+          : undefined,
+      hasState: () => this.#state.totalRows > 0 || this.#uncommittedSinceMs !== undefined
+    })
+  }
+
+  async run(): Promise<void> {
+    try {
+      await this.#state.settle()
+      this.#parts.checkState(this.#state.bytes)
+      await this.#query.reader.start()
+      // The first commit fixes the start offsets, and gives the group a lag.
+      if (this.#checkpoint === undefined) await this.#commit({ isForced: true })
+      while (!this.#context.stopping.aborted) await this.#turn()
+      await this.#commit({ isForced: finiteOrNull(this.#query.watermark.currentMs) !== this.#checkpoint!.watermarkMs })
+      await this.#saveCache()
+    } finally {
+      this.#query.reader.close()
+    }
+  }
+
+  async #turn(): Promise<void> {
+    const progress = await this.#query.next()
+    if (progress !== undefined) {
+      this.#rejectedRecords += await this.#parts.committer.write(progress)
+      this.#uncommittedSinceMs ??= this.#nowMs()
+      this.#hasOutput ||= progress.rows.count + progress.rejections.length > 0
+      this.#hasMoved ||= progress.portions.length > 0
+    }
+    const isUrgent = this.#hasOutput && progress?.hasBacklog !== true
+    if (isUrgent || this.#nowMs() - (this.#uncommittedSinceMs ?? Infinity) >= COMMIT_INTERVAL_MS) await this.#commit()
+    if (!this.#hasOutput) this.#report()
+    const uncached = this.#parts.committer.stateOffset - this.#cache.offset
+    const isCacheDue =
+      uncached >= Math.max(UNCACHED_RECORDS_MIN, this.#state.totalRows) &&
+      this.#nowMs() - this.#cache.atMs >= CACHE_INTERVAL_MS
+    if (isCacheDue && this.#uncommittedSinceMs === undefined) await this.#saveCache()
+  }
+
+  async #commit({ isForced = false } = {}): Promise<void> {
+    if (this.#uncommittedSinceMs === undefined && !isForced) return
+    const changes = await this.#state.changedRows()
+    // If only the watermark has moved, nothing depends on it yet, so it need not be saved.
+    if (isForced || this.#hasOutput || this.#hasMoved || changes.count > 0) await this.#write(changes)
+    this.#uncommittedSinceMs = undefined
+    this.#hasOutput = this.#hasMoved = false
+  }
+
+  async #write(changes: PackedRows): Promise<void> {
+    const { plan, committer, checkState, checkOutput } = this.#parts
+    const { reader, watermark } = this.#query
+    if (changes.count > 0) await this.#state.settle()
+    if (this.#nowMs() - this.#outputCheckedAtMs >= COMMIT_INTERVAL_MS) {
+      await checkOutput()
+      this.#outputCheckedAtMs = this.#nowMs()
+    }
+    const checkpoint: Checkpoint = {
+      version: 1,
+      partitions: reader.partitions.map((partition) => ({
+        ...partition.place,
+        role: partition.input.role,
+        topicId: partition.topicId,
+        offset: partition.position,
+        newestMs: finiteOrNull(watermark.newestOf(partition))
+      })),
+      watermarkMs: finiteOrNull(watermark.currentMs),
+      rejectedRecords: this.#rejectedRecords,
+      state: plan.state.map((table, index) => ({ ...layoutOf(table), rows: this.#state.rows[index]! }))
+    }
+    await committer.commit(changes, checkpoint)
+    this.#checkpoint = checkpoint
+    checkState(this.#state.bytes)
+  }
+
+  async #saveCache(): Promise<void> {
+    const { plan, database, committer, restored } = this.#parts
+    const offset = committer.stateOffset
+    if (plan.state.length === 0 || offset === this.#cache.offset) return
+    await saveCache(database, plan.state, { topicId: restored.topicId, offset, checkpoint: this.#checkpoint! })
+    this.#cache = { offset, atMs: this.#nowMs() }
+  }
+
+  #report(): void {
+    const { reader, watermark } = this.#query
+    const nowMs = this.#nowMs()
+    if (nowMs - this.#reportedAtMs < REPORT_INTERVAL_MS) return
+    this.#reportedAtMs = nowMs
+    const caughtUpAtMs = reader.partitions.reduce((least, partition) => Math.min(least, partition.caughtUpAtMs), nowMs)
+    const watermarkDate = new Date(watermark.currentMs)
+    const details = {
+      shape: this.#parts.plan.shape,
+      stateBytes: this.#state.bytes,
+      stateRows: this.#state.totalRows,
+      watermark: Number.isNaN(watermarkDate.getTime()) ? null : watermarkDate.toISOString(),
+      rejectedRecords: this.#rejectedRecords,
+      secondsBehind: Math.floor((nowMs - Math.max(caughtUpAtMs, this.#startedAtMs)) / 1000)
+    }
+    this.#context.report({ phase: 'running', details })
+  }
+
+  #nowMs(): number {
+    return this.#context.clock.monotonicMs()
+  }
+}

@@ -1,0 +1,104 @@
+import type { FetchedRecords, TopicPartition } from '@gregor/client'
+import type { BatchHeader } from '@gregor/protocol'
+import type { PlanInput } from '../plan/plan.ts'
+
+/** Consecutive records from one fetch. The first and the last batch may extend beyond the offsets. */
+export interface Slice {
+  readonly place: TopicPartition
+  readonly records: Pick<FetchedRecords, 'bytes' | 'batches' | 'fromOffset'>
+  readonly endOffset: number
+}
+
+/** What one step reads from one partition. */
+export interface Portion {
+  readonly partition: InputPartition
+  readonly slices: readonly Slice[]
+  /** An upper bound, because compaction leaves gaps inside batches. */
+  readonly count: number
+  readonly endOffset: number
+}
+
+interface Fetch {
+  readonly records: Pick<FetchedRecords, 'bytes' | 'batches'>
+  readonly nextOffset: number
+  readonly highWatermark: number
+}
+
+/** The position in one partition of an input, and the records that are fetched but not yet processed. */
+export class InputPartition {
+  readonly input: PlanInput
+  readonly place: TopicPartition
+  readonly topicId: string
+  /** The next offset to process. */
+  position: number
+  fetchOffset: number
+  /** The monotonic start time of the last fetch that reached the end of the partition. */
+  endSeenAtMs = -Infinity
+  /** Everything that was written before this monotonic time has been processed. */
+  caughtUpAtMs = -Infinity
+  /** Whether the last fetch left records behind. */
+  isCutShort = true
+  bufferedBytes = 0
+  /** The number of the last step that read from this partition. */
+  servedIn = 0
+  #fetches: (Fetch & { readonly endSeenAtMs: number })[] = []
+
+  constructor(
+    input: PlanInput,
+    { partition, topicId, offset }: { partition: number; topicId: string; offset: number }
+  ) {
+    this.input = input
+    this.place = { topic: input.table.topic, partition }
+    this.topicId = topicId
+    this.position = this.fetchOffset = offset
+  }
+
+  get hasBuffered(): boolean {
+    return this.position < this.fetchOffset
+  }
+
+  accept(fetch: Fetch, startedAtMs: number): void {
+    const isEmpty = fetch.nextOffset === this.fetchOffset
+    this.isCutShort = !isEmpty && fetch.nextOffset < fetch.highWatermark
+    if (fetch.nextOffset >= fetch.highWatermark) this.endSeenAtMs = startedAtMs
+    if (isEmpty && !this.hasBuffered) this.caughtUpAtMs = this.endSeenAtMs
+    if (isEmpty) return
+    this.#fetches.push({ ...fetch, endSeenAtMs: this.endSeenAtMs })
+    this.fetchOffset = fetch.nextOffset
+    this.bufferedBytes += fetch.records.bytes.length
+  }
+
+  /** Returns up to `limit` records before the offset `until`, without moving the position. */
+  peek(limit: number, until = Infinity): Portion {
+    const slices: Slice[] = []
+    let [count, endOffset] = [0, this.position]
+    for (const { records, nextOffset } of this.#fetches) {
+      if (count >= limit || endOffset >= until) break
+      const fromOffset = endOffset
+      const batches: BatchHeader[] = []
+      endOffset = nextOffset
+      for (const batch of records.batches) {
+        if (batch.lastOffset < fromOffset) continue
+        const first = Math.max(batch.baseOffset, fromOffset)
+        const size = Math.min(batch.count, batch.lastOffset + 1 - first)
+        const taken = Math.min(size, limit - count)
+        if (taken > 0) batches.push(batch)
+        count += taken
+        if (taken === size) continue
+        endOffset = first + taken
+        break
+      }
+      if (batches.length > 0)
+        slices.push({ place: this.place, records: { bytes: records.bytes, batches, fromOffset }, endOffset })
+    }
+    return { partition: this, slices, count, endOffset }
+  }
+
+  advanceTo(offset: number): void {
+    this.position = offset
+    this.caughtUpAtMs =
+      this.#fetches.findLast(({ nextOffset }) => nextOffset <= offset)?.endSeenAtMs ?? this.caughtUpAtMs
+    this.#fetches = this.#fetches.filter(({ nextOffset }) => nextOffset > offset)
+    this.bufferedBytes = this.#fetches.reduce((sum, { records }) => sum + records.bytes.length, 0)
+  }
+}

@@ -1,0 +1,48 @@
+import type { Column } from '../../engine/database.ts'
+import { quoteName } from '../../engine/quote.ts'
+import { jsonArrayOf, jsonObjectOf } from '../../engine/row-json.ts'
+import type { Plan } from '../plan/plan.ts'
+import type { QueryKind } from '../query-config.ts'
+import { canonical } from './tables.ts'
+
+/** Returns the SELECT for `PackedRows` that turns the results of a step into records. */
+export function recordsSelect(plan: Plan, kind: QueryKind): string {
+  const value = jsonObjectOf(plan.output.columns)
+  const time = 'CASE WHEN isfinite(__timestamp) AND epoch_ms(__timestamp) >= 0 THEN epoch_ms(__timestamp) END'
+  if (kind === 'stream') return `SELECT __key, ${value}, ${time}, __partition FROM ${resultsOf(plan, kind)}`
+  // A view's records get the time of writing. Event times would make the order of a key's versions ambiguous.
+  return `SELECT ${viewKey(plan)}, CASE WHEN NOT __deleted THEN ${value} END, NULL, NULL FROM ${resultsOf(plan, kind)}`
+}
+
+/** Like `recordsSelect`, but each value is a line of the response to a `follow=true` request. */
+export function linesSelect(plan: Plan, kind: QueryKind): string {
+  const line = `concat(if(__deleted, '{"deleted":', '{"row":'), ${jsonArrayOf(plan.output.columns)}, '}', chr(10))`
+  return `SELECT ${kind === 'view' ? viewKey(plan) : 'NULL::VARCHAR'}, ${line}, NULL, NULL FROM ${resultsOf(plan, kind)}`
+}
+
+/** A step may close many windows. They are written in order, so that a query that reads them finds none late. */
+function resultsOf({ output, inputs }: Plan, kind: QueryKind): string {
+  const isTimed = inputs.every(({ role, eventTime }) => role === 'stream' && eventTime !== undefined)
+  return kind === 'stream' && isTimed ? `(FROM (${output.select}) ORDER BY __timestamp)` : `(${output.select})`
+}
+
+function viewKey({ output }: Plan): string {
+  const columns = output.key.map((wanted) => output.columns.find(({ name }) => name === wanted)!)
+  if (columns.length !== 1) return keyArray(columns)
+  const [{ name, type }] = columns as [Column]
+  const isPlain = /^(?:VARCHAR|U?(?:TINY|SMALL|BIG|HUGE)INT|U?INTEGER)$/.test(type)
+  const text = isPlain ? `${quoteName(name)}::VARCHAR` : `(${keyArray(columns)} ->> 0)`
+  // A compacted topic needs a key, so NULL is written as [null]. Text that looks the same is escaped with a backslash.
+  const escaped = `CASE WHEN suffix(${text}, '[null]') AND ltrim(${text}, '\\') = '[null]' THEN '\\' || ${text} ELSE ${text} END`
+  return `coalesce(${type === 'VARCHAR' ? escaped : text}, '[null]')`
+}
+
+function keyArray(columns: readonly Column[]): string {
+  const zeros = columns.filter(({ name, type }) => canonical(name, type) !== name)
+  if (zeros.length === 0) return jsonArrayOf(columns)
+  const items = columns.map((column) => {
+    const item = `${jsonArrayOf([column])}::JSON -> 0`
+    return zeros.includes(column) ? `if(${quoteName(column.name)} = 0, '0.0'::JSON, ${item})` : item
+  })
+  return `json_array(${items.join(', ')})::VARCHAR`
+}

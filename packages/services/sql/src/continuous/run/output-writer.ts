@@ -1,0 +1,72 @@
+import { type ClientContext, partitionOfKey, type Producer } from '@gregor/client'
+import type { QueryConfig } from '../query-config.ts'
+import type { PackedRows } from './packed-rows.ts'
+import { logEnds, readCommitted } from './read-committed.ts'
+import { FUTURE_MS_MAX } from './watermark.ts'
+
+/** Leaders refuse timestamps that are an hour ahead. Half of that leaves room for differences between clocks. */
+const TIMESTAMP_AHEAD_MS_MAX = FUTURE_MS_MAX / 2
+
+/** Turns the results of steps into records of the output topic. */
+export class OutputWriter {
+  readonly #context: ClientContext
+  readonly #producer: Producer
+  readonly #topic: string
+  readonly #config: QueryConfig
+  #writes = 0
+
+  constructor(context: ClientContext, producer: Producer, topic: string, config: QueryConfig) {
+    this.#context = context
+    this.#producer = producer
+    this.#topic = topic
+    this.#config = config
+  }
+
+  write(rows: PackedRows): void {
+    const { partitions, schemaId } = this.#config.output
+    // Keeping the source's partition also keeps its order of event times, on which a windowed reader depends.
+    const keepsPartitions = this.#config.options.partitions === undefined
+    const nowMs = this.#context.clock.wallMs()
+    const keyless = this.#writes++ % partitions
+    rows.forEach(({ key, value, timestamp, partition: source }) => {
+      let partition = keyless
+      if (keepsPartitions && source >= 0) partition = source % partitions
+      else if (key !== null && partitions > 1) partition = partitionOfKey(key, partitions)
+      this.#producer.append(this.#topic, partition, {
+        key,
+        value: schemaId === undefined || value === null ? value : framed(schemaId, value),
+        timestamp: timestamp < 0 || timestamp > nowMs + TIMESTAMP_AHEAD_MS_MAX ? nowMs : timestamp
+      })
+    })
+  }
+
+  /** Returns the keys that have a value in each partition of the output topic. */
+  async liveKeys(): Promise<Set<string>[]> {
+    const topic = this.#topic
+    const places = Array.from({ length: this.#config.output.partitions }, (_, partition) => ({ topic, partition }))
+    const all: Set<string>[] = []
+    for (const end of await logEnds(this.#context, places)) {
+      const keys = new Set<string>()
+      for await (const { records } of readCommitted(this.#context, end, 0))
+        for (const { key, value } of records)
+          if (key !== null) keys[value === null ? 'delete' : 'add'](key.toString('latin1'))
+      all.push(keys)
+    }
+    return all
+  }
+
+  deleteKeys(all: readonly ReadonlySet<string>[]): void {
+    const timestamp = this.#context.clock.wallMs()
+    for (const [partition, keys] of all.entries())
+      for (const key of keys)
+        this.#producer.append(this.#topic, partition, { key: Buffer.from(key, 'latin1'), value: null, timestamp })
+  }
+}
+
+function framed(schemaId: number, value: Uint8Array): Buffer {
+  const bytes = Buffer.allocUnsafe(5 + value.length)
+  bytes[0] = 0
+  bytes.writeInt32BE(schemaId, 1)
+  bytes.set(value, 5)
+  return bytes
+}

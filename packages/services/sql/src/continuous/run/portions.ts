@@ -1,0 +1,43 @@
+import type { InputPartition, Portion } from './input-partition.ts'
+
+/**
+ * An offset for each partition. Stream records before their offset may be processed once every table partition has
+ * reached its offset. The tables' offsets are looked up after those stream records were fetched, so a join finds every
+ * row that was written before the record.
+ */
+export type TableBarrier = ReadonlyMap<InputPartition, number>
+
+export const isTable = ({ input }: InputPartition): boolean => input.role === 'table'
+
+/** Chooses at most `limit` records for the next step. Without a barrier, streams do not wait for tables. */
+export function choosePortions(
+  partitions: readonly InputPartition[],
+  limit: number,
+  barrier: TableBarrier | undefined
+): Portion[] {
+  const ready = partitions.filter(({ hasBuffered }) => hasBuffered)
+  const tables = share(ready.filter(isTable), limit, () => Infinity)
+  const reached = new Map(tables.map(({ partition, endOffset }) => [partition, endOffset]))
+  for (const [partition, offset] of barrier ?? [])
+    if (isTable(partition) && (reached.get(partition) ?? partition.position) < offset) return tables
+  const untilOf = (partition: InputPartition): number =>
+    barrier === undefined ? Infinity : (barrier.get(partition) ?? 0)
+  const streams = ready.filter((partition) => !isTable(partition) && partition.position < untilOf(partition))
+  return [...tables, ...share(streams, limit - countOf(tables), untilOf)]
+}
+
+export const countOf = (portions: readonly Portion[]): number => portions.reduce((sum, { count }) => sum + count, 0)
+
+function share(partitions: InputPartition[], limit: number, untilOf: (partition: InputPartition) => number): Portion[] {
+  // Small buffers go first and leave the rest of their share to the others. If shares are tiny, partitions take turns.
+  const order = limit >= 10 * partitions.length ? 'bufferedBytes' : 'servedIn'
+  const portions: Portion[] = []
+  let left = limit
+  for (const [index, partition] of partitions.sort((a, b) => a[order] - b[order]).entries()) {
+    if (left <= 0) break
+    const portion = partition.peek(Math.ceil(left / (partitions.length - index)), untilOf(partition))
+    portions.push(portion)
+    left -= portion.count
+  }
+  return portions
+}

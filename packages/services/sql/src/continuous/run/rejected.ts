@@ -1,0 +1,39 @@
+import { groupBy } from '@gregor/base'
+import { FetchedRecords, recordSize } from '@gregor/client'
+import type { KafkaRecord, NewRecord } from '@gregor/protocol'
+import type { Rejection } from './step-input.ts'
+
+/** The same names as on the dead letters of share groups. */
+const PREFIX = '__dlq.errors.'
+export const CAUSE_HEADER = `${PREFIX}cause`
+
+/** Returns a copy of each rejected record, with its origin and the reason in additional headers. */
+export function rejectedRecords(
+  rejections: readonly Rejection[],
+  { timestamp, bytesMax }: { readonly timestamp: number; readonly bytesMax: number }
+): NewRecord[] {
+  const records: NewRecord[] = []
+  for (const [portion, own] of groupBy(rejections, (rejection) => rejection.portion)) {
+    const byOffset = new Map(own.map((rejection) => [rejection.offset, rejection]))
+    for (const { records: fetched, endOffset } of portion.slices) {
+      for (const record of new FetchedRecords(fetched.bytes, fetched.batches, fetched.fromOffset)) {
+        const rejection = record.offset < endOffset ? byOffset.get(record.offset) : undefined
+        if (rejection !== undefined) records.push({ ...copyOf(record, rejection, bytesMax), timestamp })
+      }
+    }
+  }
+  return records
+}
+
+function copyOf(record: KafkaRecord, { portion, offset, cause, message }: Rejection, bytesMax: number): KafkaRecord {
+  const fields = { ...portion.partition.place, offset, cause, message }
+  const added = Object.entries(fields).map(([name, value]) => ({
+    key: PREFIX + name,
+    value: Buffer.from(String(value))
+  }))
+  const kept = record.headers.filter(({ key }) => added.every((header) => header.key !== key))
+  const copy = { ...record, headers: [...kept, ...added] }
+  if (recordSize(copy) <= bytesMax) return copy
+  const detail = { key: `${PREFIX}detail`, value: Buffer.from('the record is too large to be copied') }
+  return { ...record, key: null, value: null, headers: [...added, detail] }
+}

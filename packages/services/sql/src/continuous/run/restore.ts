@@ -1,0 +1,108 @@
+import { retry } from '@gregor/client'
+import type { ChildContext } from '@gregor/jobs'
+import type { AppendableDatabase } from '../../engine/database.ts'
+import { quoteName } from '../../engine/quote.ts'
+import { SqlError } from '../../sql-error.ts'
+import { RecordLoader } from '../../tables/loader.ts'
+import { metadataColumns } from '../../tables/table.ts'
+import type { StateTable } from '../plan/plan.ts'
+import { type Checkpoint, checkpointKey, hasLayout, parseCheckpoint } from './checkpoint.ts'
+import { logEnds, readCommitted } from './read-committed.ts'
+import { type CacheNote, loadCache } from './state-cache.ts'
+import { decodedRows } from './state-format.ts'
+import { emptyTable, sameKey } from './tables.ts'
+
+const RECORDS = 'restored_records'
+/** Records are applied in pieces of this size, which limits the memory that a restore needs. */
+const PIECE_BYTES = 32 << 20
+const columns = metadataColumns.filter(({ name }) => ['_offset', '_key', '_value'].includes(name))
+
+export interface RestoreOptions {
+  readonly topic: string
+  readonly task: number
+  readonly state: readonly StateTable[]
+  readonly onProgress: (percent: number) => void
+}
+
+export interface Restored {
+  /** Undefined if the task has never committed. */
+  readonly checkpoint: Checkpoint | undefined
+  readonly topicId: string
+  readonly end: number
+  /** The offset up to which the local file was current. */
+  readonly cachedOffset: number
+}
+
+/** Fills the state tables from the local file and the state topic. Earlier tasks must have been fenced. */
+export async function restore(
+  context: ChildContext,
+  database: AppendableDatabase,
+  options: RestoreOptions
+): Promise<Restored> {
+  const { topic, state } = options
+  const { topicId } = await retry(context, () => context.cluster.topic(topic), { retryIf: () => true })
+  const end = (await logEnds(context, [{ topic, partition: 0 }]))[0]!.offset
+  const cache = state.length === 0 ? undefined : await loadCache(database, state, { topicId, end })
+  for (const start of cache === undefined ? [undefined] : [cache, undefined]) {
+    if (start === undefined) for (const { name, columns } of state) await database.run(emptyTable(name, columns))
+    const checkpoint = await replay(context, database, { ...options, start, end })
+    // Compaction removes old tombstones, so an old file can miss deletions. It then has too many rows.
+    if (await hasRowsOf(database, state, checkpoint))
+      return { checkpoint, topicId, end, cachedOffset: start?.offset ?? 0 }
+  }
+  throw unusable(`is incomplete, because records of ${topic} are missing`)
+}
+
+async function replay(
+  context: ChildContext,
+  database: AppendableDatabase,
+  { topic, task, state, onProgress, start, end }: RestoreOptions & { start: CacheNote | undefined; end: number }
+): Promise<Checkpoint | undefined> {
+  const table = { topic, columns: [], isCompacted: true, wholeValue: 'text' } as const
+  const loader = new RecordLoader(context, database, { table, into: RECORDS, columns })
+  const from = start?.offset ?? 0
+  let checkpoint = start?.checkpoint
+  let bytes = 0
+  await database.run(emptyTable(RECORDS, columns))
+  for await (const fetched of readCommitted(context, { topic, partition: 0, offset: end }, from)) {
+    await loader.load([fetched])
+    onProgress(Math.min(100, Math.floor((100 * (fetched.nextOffset - from)) / (end - from))))
+    if ((bytes += fetched.records.bytes.length) < PIECE_BYTES && fetched.nextOffset < end) continue
+    const [[text] = [null]] = await database.rows<[string | null]>(
+      `SELECT arg_max(_value, _offset) FROM ${RECORDS} WHERE _key = $1`,
+      [checkpointKey(task)]
+    )
+    if (text !== null) checkpoint = parseCheckpoint(text)
+    if (checkpoint !== undefined && !hasLayout(checkpoint, state))
+      throw unusable('was saved by a version of Gregor that planned it differently')
+    await database.run([...applying(state), emptyTable(RECORDS, columns)].join(';\n'))
+    bytes = 0
+  }
+  return checkpoint
+}
+
+const applying = (state: readonly StateTable[]): string[] => [
+  `CREATE OR REPLACE TEMP TABLE ${RECORDS} AS FROM ${RECORDS} WHERE _offset IN (SELECT max(_offset) FROM ${RECORDS} GROUP BY _key)`,
+  ...state.flatMap((table) => [
+    `DELETE FROM ${quoteName(table.name)} s USING (${decodedRows(table, RECORDS)}) r WHERE ${sameKey(table, 's', 'r')}`,
+    `INSERT INTO ${quoteName(table.name)} ${decodedRows(table, `(FROM ${RECORDS} WHERE _value IS NOT NULL)`)}`
+  ])
+]
+
+async function hasRowsOf(
+  database: AppendableDatabase,
+  state: readonly StateTable[],
+  checkpoint: Checkpoint | undefined
+): Promise<boolean> {
+  for (const [index, { name }] of state.entries()) {
+    const [rows] = (await database.rows<[bigint]>(`SELECT count(*) FROM ${quoteName(name)}`))[0]!
+    if (Number(rows) !== (checkpoint?.state[index]!.rows ?? 0)) return false
+  }
+  return true
+}
+
+const unusable = (reason: string): SqlError =>
+  new SqlError(
+    'invalid',
+    `The query's state ${reason}. Run its statement again with CREATE OR REPLACE to compute it anew.`
+  )

@@ -1,0 +1,181 @@
+import { Alarm } from '@gregor/client'
+import type { ChildContext } from '@gregor/jobs'
+import { SqlError } from '../../sql-error.ts'
+import type { Plan } from '../plan/plan.ts'
+import type { InputPartition, Portion } from './input-partition.ts'
+import { InputReader, type ReaderOptions } from './input-reader.ts'
+import { PackedRows } from './packed-rows.ts'
+import { choosePortions, countOf, isTable, type TableBarrier } from './portions.ts'
+import { SilenceWatch } from './silence.ts'
+import type { Rejection } from './step-input.ts'
+import { StepError, type Stepper } from './stepper.ts'
+import { type TimeRules, Watermark } from './watermark.ts'
+
+const STEP_RECORDS_MAX = 50_000
+const STEP_INTERVAL_MS = 100
+const SLOW_STEP_INTERVAL_MS = 1000
+/** Without records, a step can only close windows, which is less urgent. */
+const EMPTY_STEP_INTERVAL_MS = 1000
+const POLL_MS = 250
+
+export interface Progress {
+  readonly rows: PackedRows
+  readonly rejections: readonly Rejection[]
+  /** The positions have moved to the ends of these portions. */
+  readonly portions: readonly Portion[]
+  /** Whether the next step can start at once. */
+  readonly hasBacklog: boolean
+}
+
+export interface RunningOptions extends Pick<ReaderOptions, 'startOf'> {
+  readonly plan: Plan
+  readonly stepper: Pick<Stepper, 'run'>
+  readonly rules: TimeRules
+  readonly saved?: { readonly watermarkMs: number; readonly newestOf: (partition: InputPartition) => number }
+  /** Without state, no window can close, so the watermark advances without a step. */
+  readonly hasState: () => boolean
+}
+
+/** Reads the inputs of a plan, and decides when to run a step and with which records. */
+export class RunningQuery {
+  readonly reader: InputReader
+  readonly watermark: Watermark<InputPartition>
+  readonly #context: ChildContext
+  readonly #options: RunningOptions
+  readonly #alarm: Alarm
+  readonly #silence: SilenceWatch | undefined
+  #barrier: TableBarrier | undefined
+  /** Halved when a step fails and doubled when it succeeds, which isolates the record that causes a failure. */
+  #limit = STEP_RECORDS_MAX
+  #steps = 0
+  #nextStepAtMs = 0
+  #nextEmptyStepAtMs = 0
+  #isPlanSound = false
+  /** Set after a step that held the watermark back. */
+  #mustCloseWindows = false
+
+  constructor(context: ChildContext, options: RunningOptions) {
+    const { plan, rules, saved, startOf } = options
+    this.#context = context
+    this.#options = options
+    this.#alarm = new Alarm(context.pause)
+    this.watermark = new Watermark(rules, saved?.watermarkMs)
+    this.#silence = rules.idleMs === 'never' ? undefined : new SilenceWatch(context, this.watermark)
+    const onPartition = (partition: InputPartition): void => {
+      if (partition.input.eventTime !== undefined)
+        this.watermark.add(partition, this.#nowMs(), saved?.newestOf(partition))
+    }
+    this.reader = new InputReader(context, { inputs: plan.inputs, startOf, onPartition, onChange: this.#alarm.ring })
+  }
+
+  /** Runs the next step when it is due. Returns undefined after a short wait if there is nothing to do. */
+  async next(): Promise<Progress | undefined> {
+    if (this.#nextStepAtMs > this.#nowMs()) await this.#context.pause(this.#nextStepAtMs - this.#nowMs())
+    this.#alarm.reset()
+    this.reader.check()
+    this.#silence?.update(this.reader.partitions)
+    const startedAtMs = this.#nowMs()
+    const portions = this.#mustCloseWindows ? [] : await this.#choose()
+    const progress = countOf(portions) > 0 ? await this.#stepWith(portions) : await this.#stepWithoutRecords(portions)
+    if (progress === undefined) await this.#alarm.sleep(POLL_MS)
+    else if (!progress.hasBacklog) {
+      const intervalMs = Math.min(2 * (this.#nowMs() - startedAtMs), SLOW_STEP_INTERVAL_MS)
+      this.#nextStepAtMs = startedAtMs + Math.max(STEP_INTERVAL_MS, intervalMs)
+    }
+    return progress
+  }
+
+  async #choose(): Promise<Portion[]> {
+    const { partitions } = this.reader
+    const tables = partitions.filter(isTable)
+    const streams = partitions.filter((partition) => !isTable(partition))
+    const share = Math.ceil(STEP_RECORDS_MAX / partitions.length)
+    const paused = this.watermark.runningAhead(
+      (partition) => partition.isCutShort || partition.peek(share).endOffset < partition.fetchOffset
+    )
+    // A table is never paused, because the streams may be waiting for it.
+    const active = streams.filter((partition) => !paused.has(partition))
+    if (tables.length > 0 && active.every((partition) => partition.position >= (this.#barrier?.get(partition) ?? 0))) {
+      const fetched = streams.map((partition) => [partition, partition.fetchOffset] as const)
+      const isNeeded = active.some(({ hasBuffered }) => hasBuffered)
+      this.#barrier = new Map(isNeeded ? [...fetched, ...(await this.reader.endsOf(tables))] : [])
+    }
+    return choosePortions([...tables, ...active], this.#limit, this.#barrier)
+  }
+
+  async #stepWith(portions: readonly Portion[]): Promise<Progress> {
+    const count = countOf(portions)
+    // A suspect record runs without moving the watermark, so that it is not blamed for a window that fails to close.
+    const isSuspect = this.#limit === 1
+    try {
+      const progress = await this.#run(portions, { movesWatermark: !isSuspect })
+      this.#limit = Math.min(2 * this.#limit, STEP_RECORDS_MAX)
+      this.#mustCloseWindows = isSuspect
+      return progress
+    } catch (error) {
+      if (!(error instanceof StepError)) throw error
+      this.#limit = Math.ceil(count / 2)
+      if (!isSuspect) return { rows: PackedRows.none, rejections: [], portions: [], hasBacklog: true }
+      if (error.blame === undefined) throw error
+      if (!this.#isPlanSound) await this.#run([], { movesWatermark: false })
+      const portion = portions.find(({ count }) => count > 0)!
+      const { records, endOffset } = portion.slices[0]!
+      const offset = Math.min(records.batches[0]!.lastOffset, endOffset - 1)
+      return this.#advance(portions, PackedRows.none, [{ portion, offset, cause: error.blame, message: error.message }])
+    }
+  }
+
+  /** The portions can only contain transaction markers and aborted records. */
+  async #stepWithoutRecords(portions: readonly Portion[]): Promise<Progress | undefined> {
+    if (portions.length > 0) return this.#advance(portions, PackedRows.none, [])
+    const nowMs = this.#nowMs()
+    const watermarkMs = this.watermark.after(new Map(), ({ hasBuffered }) => hasBuffered)
+    const isDue = this.#mustCloseWindows || nowMs >= this.#nextEmptyStepAtMs
+    if (this.#mustCloseWindows) this.#alarm.ring()
+    this.#mustCloseWindows = false
+    if (!isDue || watermarkMs === this.watermark.currentMs) return undefined
+    this.#nextEmptyStepAtMs = nowMs + EMPTY_STEP_INTERVAL_MS
+    if (this.#options.hasState()) return this.#closeWindows()
+    this.watermark.advance(watermarkMs, new Map(), nowMs)
+    return undefined
+  }
+
+  async #closeWindows(): Promise<Progress> {
+    return this.#run([], { movesWatermark: true }).catch((error: unknown) => {
+      if (!(error instanceof StepError)) throw error
+      const advice =
+        error.blame === 'expression' ? ' Wrap the expression in TRY(…), so that it gives NULL instead.' : ''
+      throw new SqlError(error.kind, `The query cannot close a window: ${error.message}.${advice}`)
+    })
+  }
+
+  async #run(portions: readonly Portion[], { movesWatermark }: { movesWatermark: boolean }): Promise<Progress> {
+    const { watermark } = this
+    const { rows, rejections, times, watermarkMs } = await this.#options.stepper.run(
+      portions,
+      watermark.currentMs,
+      (times) => (movesWatermark ? watermark.after(times, ({ hasBuffered }) => hasBuffered) : watermark.currentMs)
+    )
+    this.#isPlanSound = true
+    watermark.advance(watermarkMs, times, this.#nowMs())
+    return this.#advance(portions, rows, rejections)
+  }
+
+  #advance(portions: readonly Portion[], rows: PackedRows, rejections: readonly Rejection[]): Progress {
+    this.#steps++
+    for (const { partition, endOffset } of portions) {
+      partition.advanceTo(endOffset)
+      partition.servedIn = this.#steps
+    }
+    this.reader.resume()
+    const isFull = countOf(portions) >= Math.ceil(this.#limit / 2)
+    const hasBacklog = this.reader.partitions.some(
+      ({ hasBuffered, isCutShort }) => hasBuffered && (isFull || isCutShort)
+    )
+    return { rows, rejections, portions, hasBacklog }
+  }
+
+  #nowMs(): number {
+    return this.#context.clock.monotonicMs()
+  }
+}

@@ -1,0 +1,58 @@
+import type { ChildContext } from '@gregor/jobs'
+import { askBroker, type UpstreamProgress } from '../calls.ts'
+import type { InputPartition } from './input-partition.ts'
+import type { Watermark } from './watermark.ts'
+
+/** How long the rows that another query has computed may take to arrive, possibly through further queries. */
+const IN_TRANSIT_MS = 2000
+
+/**
+ * Tells the watermark which partitions are silent. The output of another query is only silent while that query is up
+ * to date. If it is paused or behind, its rows are still to come, and must not find their windows closed.
+ */
+export class SilenceWatch {
+  readonly #context: ChildContext
+  readonly #watermark: Watermark<InputPartition>
+  /** The last answer about each topic. It is null if no query writes the topic. */
+  readonly #upstream = new Map<string, (UpstreamProgress & { readonly atMs: number }) | null>()
+
+  constructor(context: ChildContext, watermark: Watermark<InputPartition>) {
+    this.#context = context
+    this.#watermark = watermark
+  }
+
+  update(partitions: readonly InputPartition[]): void {
+    const atEnd = partitions.filter(({ input, hasBuffered }) => input.eventTime !== undefined && !hasBuffered)
+    for (const topic of new Set(atEnd.map(({ place }) => place.topic))) {
+      const own = atEnd.filter(({ place }) => place.topic === topic)
+      const upstream = this.#upstream.get(topic)
+      if (upstream === null) {
+        for (const partition of own) this.#watermark.noteSilence(partition, partition.endSeenAtMs)
+        continue
+      }
+      if (upstream !== undefined) {
+        const confirmed = own.filter(({ endSeenAtMs }) => endSeenAtMs >= upstream.atMs + IN_TRANSIT_MS)
+        if (confirmed.length < own.length && this.#nowMs() < upstream.atMs + 2 * IN_TRANSIT_MS) continue
+        for (const partition of confirmed) {
+          if (upstream.isCurrent)
+            this.#watermark.noteSilence(partition, upstream.atMs, upstream.watermarkMs ?? undefined)
+          else this.#watermark.noteActivity(partition, this.#nowMs())
+        }
+      }
+      this.#ask(topic)
+    }
+  }
+
+  /** The answer may need another broker, so steps do not wait for it. Until it arrives, no silence is confirmed. */
+  #ask(topic: string): void {
+    const unknown = { isCurrent: false, watermarkMs: null }
+    this.#upstream.set(topic, { ...unknown, atMs: Infinity })
+    void askBroker(this.#context, 'sql.upstream', { topic })
+      .catch(() => unknown)
+      .then((progress) => this.#upstream.set(topic, progress && { ...progress, atMs: this.#nowMs() }))
+  }
+
+  #nowMs(): number {
+    return this.#context.clock.monotonicMs()
+  }
+}

@@ -1,0 +1,104 @@
+import { groupBy } from '@gregor/base'
+import type { ChildContext } from '@gregor/jobs'
+import type { AppendableDatabase } from '../../engine/database.ts'
+import { quoteName } from '../../engine/quote.ts'
+import { RecordLoader } from '../../tables/loader.ts'
+import { type PlanInput, STEP_TIMES } from '../plan/plan.ts'
+import type { InputPartition, Portion } from './input-partition.ts'
+import { emptyTable, timestampOf } from './tables.ts'
+
+export type RejectionCause = 'unreadable' | 'no-key' | 'no-time' | 'late' | 'expression' | 'too-large'
+
+export interface Rejection {
+  readonly portion: Portion
+  readonly offset: number
+  readonly cause: RejectionCause
+  readonly message: string
+}
+
+export interface Admission {
+  readonly rejections: Rejection[]
+  readonly times: Map<InputPartition, number>
+}
+
+/** Fills the step table of one input with the records that the plan may see. */
+export class StepInput {
+  /** Creates the step table, or empties it. */
+  readonly reset: string
+  readonly #database: AppendableDatabase
+  readonly #input: PlanInput
+  readonly #table: string
+  readonly #loader: RecordLoader
+  readonly #rejectsUnreadable: boolean
+  /** An expression that gives the cause for rejecting a row, or NULL. */
+  readonly #cause: string | undefined
+
+  constructor(context: Pick<ChildContext, 'call'>, database: AppendableDatabase, input: PlanInput) {
+    const { table, stepTable, columns, role, eventTime, isLate } = input
+    const reads = (wanted: string): boolean => columns.some(({ name }) => name === wanted)
+    const used = table.columns.filter(({ name }) => reads(name))
+    // A query that reads `_error` handles bad records itself. Otherwise only the columns that it reads must be valid.
+    this.#rejectsUnreadable = used.length > 0 && !reads('_error')
+    const checkedTable = this.#rejectsUnreadable ? { ...table, columns: used } : table
+    this.#loader = new RecordLoader(context, database, { table: checkedTable, into: stepTable, columns })
+    this.#database = database
+    this.#input = input
+    this.#table = quoteName(stepTable)
+    this.reset = emptyTable(stepTable, columns)
+    const checks = [
+      role === 'table' && reads('_key') && "WHEN _key IS NULL THEN 'no-key'",
+      role === 'table' && reads('_value') && 'WHEN _value IS NULL THEN NULL',
+      eventTime !== undefined && `WHEN NOT coalesce(isfinite(${eventTime}), false) THEN 'no-time'`,
+      isLate !== undefined && `WHEN ${isLate} THEN 'late'`
+    ].filter(Boolean)
+    this.#cause = checks.length === 0 ? undefined : `CASE ${checks.join(' ')} END`
+  }
+
+  /** Event times after `futureMs` are accepted, but are left out of the admission's times. */
+  async load(all: readonly Portion[], futureMs: number, admission: Admission): Promise<void> {
+    const own = all.filter(({ partition, slices }) => partition.input === this.#input && slices.length > 0)
+    if (own.length === 0) return
+    const portions = new Map(own.map((portion) => [portion.partition.place.partition, portion]))
+    const { bad } = await this.#loader.load(own.flatMap(({ slices }) => slices))
+    if (this.#rejectsUnreadable) {
+      for (const [partition, records] of groupBy(bad, (record) => record.partition)) {
+        const offsets = `SELECT unnest('[${records.map(({ offset }) => offset).join()}]'::BIGINT[])`
+        await this.#database.run(
+          `DELETE FROM ${this.#table} WHERE _partition = ${partition} AND _offset IN (${offsets})`
+        )
+        for (const { offset, problem } of records)
+          admission.rejections.push({
+            portion: portions.get(partition)!,
+            offset,
+            cause: 'unreadable',
+            message: problem
+          })
+      }
+    }
+    if (this.#cause === undefined) return
+    const time = this.#input.eventTime ?? 'NULL::TIMESTAMP'
+    const rows = `(SELECT _partition, _offset, ${time} AS time, ${this.#cause} AS cause, previous_watermark
+      FROM ${this.#table}, ${STEP_TIMES})`
+    const summary = await this.#database.rows<[number, bigint | null, bigint]>(
+      `SELECT _partition, epoch_ms(max(time) FILTER (isfinite(time) AND time <= ${timestampOf(futureMs)})), count(cause)
+       FROM ${rows} GROUP BY _partition`
+    )
+    for (const [partition, newestMs] of summary)
+      if (newestMs !== null) admission.times.set(portions.get(partition)!.partition, Number(newestMs))
+    if (summary.every(([, , rejected]) => rejected === 0n)) return
+    const rejected = await this.#database.rows<[number, bigint, keyof typeof messages, string, string]>(
+      `SELECT _partition, _offset, cause, time::VARCHAR, previous_watermark::VARCHAR FROM ${rows} WHERE cause IS NOT NULL`
+    )
+    for (const [partition, offset, cause, time, watermark] of rejected) {
+      const message = messages[cause](time, watermark)
+      admission.rejections.push({ portion: portions.get(partition)!, offset: Number(offset), cause, message })
+    }
+    await this.#database.run(`DELETE FROM ${this.#table} USING ${STEP_TIMES} WHERE ${this.#cause} IS NOT NULL`)
+  }
+}
+
+const messages = {
+  'no-key': () => 'the topic is read as a table, but the record has no key',
+  'no-time': () => 'the event time is NULL or infinite',
+  late: (time: string, watermark: string) => `the event time is ${time}, but the watermark was already ${watermark}`
+}

@@ -1,0 +1,110 @@
+import type { Session } from '@gregor/admin'
+import { createTopic } from '@gregor/admin/topics'
+import { logPlace, offsetsAt, retry, selectPartitions, unlessCode } from '@gregor/client'
+import type { ChildContext } from '@gregor/jobs'
+import { ErrorCode, type KafkaRecord } from '@gregor/protocol'
+import { SqlError } from '../../sql-error.ts'
+import { ask } from '../../tables/calls.ts'
+import { askBroker } from '../calls.ts'
+import type { Plan } from '../plan/plan.ts'
+import { kindText, type QueryConfig, rejectedTopicOf } from '../query-config.ts'
+import { logEnds, readCommitted } from '../run/read-committed.ts'
+import { CAUSE_HEADER } from '../run/rejected.ts'
+import type { CreateStatement } from './parse.ts'
+
+/** Room for the headers that are added to a rejected record. */
+const REJECTION_BYTES = 4096
+
+export interface OutputTopic {
+  readonly topicId: string
+  readonly partitions: number
+}
+
+/** Returns the output topic if it exists. Throws if that topic or the one for rejected records belongs to others. */
+export async function checkExistingTopics(
+  context: ChildContext,
+  { name, kind, options, namePosition, optionPositions }: CreateStatement,
+  previous: QueryConfig | undefined
+): Promise<OutputTopic | undefined> {
+  const refuse = (topic: string, problem: string): SqlError =>
+    new SqlError(
+      'invalid',
+      `Topic ${topic} already exists and ${problem}. Choose another name, or delete it with \`gregor topics delete ${topic}\`.`,
+      namePosition
+    )
+  const rejectedTopic = rejectedTopicOf(name)
+  if (previous === undefined && (await topicOf(context, rejectedTopic)) !== undefined) {
+    const record = await firstRecord(context, rejectedTopic)
+    if (record?.headers.some(({ key }) => key === CAUSE_HEADER) === false)
+      throw refuse(rejectedTopic, 'has other records than rejected ones')
+    if ((await ask(context, 'sql.topic', { topic: rejectedTopic })).isCompacted)
+      throw refuse(rejectedTopic, 'is compacted')
+  }
+  const existing = await topicOf(context, name)
+  if (existing === undefined) return undefined
+  const isOwn = existing.topicId === previous?.output.topicId
+  if (!isOwn && (await firstRecord(context, name)) !== undefined)
+    throw refuse(name, 'has records, which would mix with the results')
+  if (!isOwn && (await ask(context, 'sql.topic', { topic: name })).isCompacted !== (kind === 'view'))
+    throw refuse(name, `is ${kind === 'view' ? 'not ' : ''}compacted, which does not suit a ${kindText(kind)}`)
+  if (options.partitions === undefined || options.partitions === existing.partitions) return existing
+  const message = `Topic ${name} already exists, and its partition count is ${existing.partitions}. Use that number, or remove the option.`
+  throw new SqlError('invalid', message, optionPositions.partitions)
+}
+
+/** Creates whichever of the two topics is missing. Returns the output topic. */
+export async function createTopics(
+  context: ChildContext,
+  { name, kind, options }: CreateStatement,
+  plan: Plan
+): Promise<OutputTopic> {
+  const sizes = await Promise.all(
+    plan.inputs.map(({ table: { topic } }) => askBroker(context, 'sql.messageBytesMax', { topic }))
+  )
+  const inputBytesMax = Math.max(...sizes)
+  const partitions = options.partitions ?? (await defaultPartitions(context, kind, plan))
+  const create = async (topic: string, count: number, config: Record<string, string>): Promise<OutputTopic> => {
+    const existing = await topicOf(context, topic)
+    if (existing !== undefined) return existing
+    const created = createTopic.run(context as ChildContext & Session, { topic, partitions: count, config })
+    await unlessCode(ErrorCode.TOPIC_ALREADY_EXISTS, created)
+    const { topicId, partitions } = await retry(context, () => context.cluster.topic(topic))
+    return { topicId, partitions: partitions.length }
+  }
+  const [output] = await Promise.all([
+    create(name, partitions, {
+      'cleanup.policy': kind === 'view' ? 'compact' : 'delete',
+      'max.message.bytes': String(inputBytesMax)
+    }),
+    create(rejectedTopicOf(name), 1, {
+      'cleanup.policy': 'delete',
+      'max.message.bytes': String(Math.min(inputBytesMax + REJECTION_BYTES, 2 ** 31 - 1))
+    })
+  ])
+  return output
+}
+
+/** A stream without windows keeps each record in the partition with the same number. */
+async function defaultPartitions(
+  context: ChildContext,
+  kind: CreateStatement['kind'],
+  { inputs }: Plan
+): Promise<number> {
+  const [stream, ...others] = inputs.filter(({ role }) => role === 'stream')
+  if (kind === 'view' || stream === undefined || others.length > 0 || stream.eventTime !== undefined) return 1
+  return (await topicOf(context, stream.table.topic))?.partitions ?? 1
+}
+
+async function topicOf({ cluster }: ChildContext, name: string): Promise<OutputTopic | undefined> {
+  const topic = await unlessCode(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, cluster.topic(name))
+  return topic && { topicId: topic.topicId, partitions: topic.partitions.length }
+}
+
+async function firstRecord(context: ChildContext, topic: string): Promise<KafkaRecord | undefined> {
+  const places = selectPartitions(topic, await context.cluster.topic(topic))
+  const starts = await retry(context, () => offsetsAt(context.cluster, places, logPlace.earliest))
+  for (const [index, end] of (await logEnds(context, places)).entries())
+    for await (const { records } of readCommitted(context, end, starts[index]!.offset))
+      for (const record of records) return record
+  return undefined
+}

@@ -1,0 +1,30 @@
+import type { Column } from '../../engine/database.ts'
+import { type Member, parseType, type SqlType } from '../../engine/types.ts'
+
+/** Returns the JSON Schema of the values that a query writes. Every column may be null. */
+export function valueSchemaOf(name: string, columns: readonly Column[]): string {
+  const properties = propertiesOf(columns.map(({ name, type }) => ({ name, type: parseType(type) })))
+  const head = { $schema: 'http://json-schema.org/draft-07/schema#', title: name }
+  // A closed object can gain columns without becoming incompatible.
+  return JSON.stringify({ ...head, type: 'object', properties, additionalProperties: false })
+}
+
+const propertiesOf = (members: readonly Member[]): object =>
+  Object.fromEntries(members.map(({ name, type }) => [name, schemaOf(type)]))
+
+function schemaOf(type: SqlType): object {
+  if (type.kind === 'list') return { type: ['array', 'null'], items: schemaOf(type.element) }
+  if (type.kind === 'map') return { type: ['object', 'null'], additionalProperties: schemaOf(type.value) }
+  if (type.kind === 'struct')
+    return type.members[0]!.name === ''
+      ? {}
+      : { type: ['object', 'null'], properties: propertiesOf(type.members), additionalProperties: false }
+  const { name } = type
+  if (name === 'BOOLEAN') return { type: ['boolean', 'null'] }
+  if (/^U?(?:(?:TINY|SMALL|BIG|HUGE)INT|INTEGER)$/.test(name)) return { type: ['integer', 'null'] }
+  if (name.startsWith('DECIMAL')) return { type: ['number', 'null'] }
+  if (name === 'DOUBLE' || name === 'FLOAT')
+    return { oneOf: [{ type: ['number', 'null'] }, { enum: ['NaN', 'Infinity', '-Infinity'] }] }
+  if (name.startsWith('TIMESTAMP')) return { type: ['string', 'null'], format: 'date-time' }
+  return /^(?:VARCHAR|BLOB|UUID|DATE|TIME|INTERVAL|ENUM)/.test(name) ? { type: ['string', 'null'] } : {}
+}
