@@ -35,6 +35,8 @@ await merge({
   // Entry points of worker threads and child processes.
   'batch-worker': compiled('apps/server/dist/io/batch-worker.js'),
   'compaction-worker': compiled('apps/server/dist/io/compaction-worker.js'),
+  'engine-worker': compiled('services/sql/dist/io/engine-worker.js'),
+  'query-process': compiled('services/sql/dist/io/query-process.js'),
   'record-worker': compiled('services/console-api/dist/io/record-worker.js'),
   'schema-worker': compiled('shared/schemas/dist/io/schema-worker.js'),
   'survey-worker': compiled('apps/server/dist/io/survey-worker.js')

@@ -7,6 +7,7 @@ import { logMetrics } from '@gregor/log'
 import { replicationMetrics } from '@gregor/replication'
 import { rpcMetrics } from '@gregor/rpc'
 import { shareMetrics } from '@gregor/share'
+import { sqlMetrics } from '@gregor/sql/metrics'
 import { tierMetrics } from '@gregor/tier/metric-table'
 import { tlsMetrics } from '@gregor/tls'
 import { processMetrics } from './metrics/process-metrics.ts'
@@ -23,6 +24,7 @@ export const metricTables = [
   rpcMetrics,
   shareCoordinatorMetrics,
   shareMetrics,
+  sqlMetrics,
   tierMetrics,
   tlsMetrics,
   transactionCoordinatorMetrics

@@ -1,1 +1,2 @@
 export type * from './response-lines.ts'
+export { answerSql } from './http/answer.ts'

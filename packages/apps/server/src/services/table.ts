@@ -24,6 +24,11 @@ export const services: readonly Service[] = [
     operations: async (wiring) => (await import('../http/record-routes.ts')).routes(wiring)
   },
   {
+    title: 'SQL',
+    introduction: 'The [SQL guide](../develop/sql.md) describes the statements and the response.',
+    operations: async () => (await import('@gregor/sql/routes')).sqlRoutes
+  },
+  {
     title: 'Admin API',
     introduction: 'The [admin API reference](admin-api.md) lists the inputs and results.',
     operations: async () =>

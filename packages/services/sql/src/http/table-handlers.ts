@@ -1,9 +1,9 @@
 import { err, ok } from '@gregor/base'
-import { brokerConfigSources, ConfigResourceType, nearestName, resolveTopicConfig } from '@gregor/config'
-import { type Caller, HttpError, type HttpNode, permissions } from '@gregor/http'
+import { nearestName } from '@gregor/config'
+import { type Caller, HttpError, type HttpNode, permissions, topicConfigOf } from '@gregor/http'
 import { readRulesOf, registryOf, type ResolvedSchema } from '@gregor/registry'
 import { sqlErrorOf } from './failures.ts'
-import { quoteName } from '../engine/quote.ts'
+import { asTyped } from '../engine/quote.ts'
 import { SqlError } from '../sql-error.ts'
 import type { CallOutcome, TableCalls, TopicFacts } from '../tables/calls.ts'
 
@@ -42,7 +42,8 @@ function handlersFor(node: HttpNode, caller: Caller): Handlers {
     async 'sql.topic'({ topic }) {
       const facts = factsOf(node, topic)
       if (facts !== undefined && caller.may(permissions.topic.read, topic)) return facts
-      const nearest = nearestName(topic, readableTopics())
+      const names = readableTopics()
+      const nearest = names.find((name) => name.toLowerCase() === topic.toLowerCase()) ?? nearestName(topic, names)
       const hint = nearest === undefined ? 'SHOW TABLES lists the topics.' : `Did you mean ${asTyped(nearest)}?`
       try {
         // This check also applies to missing topics, so that a caller cannot find out which topics exist.
@@ -72,14 +73,11 @@ function handlersFor(node: HttpNode, caller: Caller): Handlers {
   }
 }
 
-const asTyped = (name: string): string => (/^[a-z_]\w*$/i.test(name) ? name : quoteName(name))
-
 /** The configs are read from the metadata, because permission to read a topic does not include DescribeConfigs. */
-function factsOf({ metadata: { image }, nodeId, config }: HttpNode, name: string): TopicFacts | undefined {
-  const topic = image.topicByName(name)
+function factsOf(node: HttpNode, name: string): TopicFacts | undefined {
+  const topic = node.metadata.image.topicByName(name)
   if (topic === undefined) return undefined
-  const overrides = image.configOverrides(ConfigResourceType.topic, name)
-  const values = resolveTopicConfig(overrides, brokerConfigSources(image, nodeId, config))
+  const values = topicConfigOf(node, name)
   return {
     partitions: topic.partitions.length,
     isCompacted: values['cleanup.policy'].includes('compact'),

@@ -1,6 +1,6 @@
 import { SqlError } from '../sql-error.ts'
 import type { Query } from './tree.ts'
-import { expressionsIn, tableRefsIn } from './walk.ts'
+import { expressionsIn, isQuery, tableRefsIn, walk } from './walk.ts'
 
 /**
  * DuckDB leaves its spill directory open to the functions that read files, and `query` runs any text. So only table
@@ -22,8 +22,27 @@ const refusedFunctions = new Set([
   'get_block_size'
 ])
 
+const readingQueries = new Set(['SELECT_NODE', 'SET_OPERATION_NODE', 'RECURSIVE_CTE_NODE'])
+
+/**
+ * Where a common table is not visible, as in the first part of a recursive query, DuckDB looks its name up among its
+ * catalog views and then as a file.
+ */
+const reservedName = /^(?:pg|duckdb|pragma|sqlite)_|^__|[./\\]/
+
+function checkQueries(root: Query): void {
+  walk(root, (node) => {
+    if (!isQuery(node)) return
+    // The parser accepts COPY, INSERT and DELETE in a WITH clause as part of a SELECT.
+    if (!readingQueries.has(node.type)) throw new SqlError('forbidden', 'Only SELECT is allowed in a WITH clause.')
+    const reserved = node.cte_map.map.find(({ key }) => reservedName.test(key.toLowerCase()))
+    if (reserved) throw new SqlError('invalid', `The name ${reserved.key} is reserved. Use another name after WITH.`)
+  })
+}
+
 /** Throws if a query calls a function that could reach anything but topics. */
 export function checkSelect(query: Query): void {
+  checkQueries(query)
   for (const table of tableRefsIn(query)) {
     if (table.type !== 'TABLE_FUNCTION' || tableFunctions.has(table.function.function_name.toLowerCase())) continue
     const message = `The table function ${table.function.function_name} is not available. These are: ${[...tableFunctions].join(', ')}.`

@@ -35,6 +35,8 @@ export interface DecoderOptions {
   readonly table: TableDefinition
   /** The value and metadata columns of each chunk. Values are not parsed unless one of these columns needs it. */
   readonly columns: readonly string[]
+  /** Reports bad records even if no column needs the value. */
+  readonly alwaysChecksValues?: boolean
   readonly onBadRecord: (partition: number, offset: number, problem: string) => void
 }
 
@@ -65,7 +67,11 @@ export class RecordDecoder {
     const has = (name: string): boolean => columns.includes(name)
     const ifUsed = <Kind extends Vector>(name: string, vector: Kind): Kind | undefined =>
       has(name) ? vector : undefined
-    const parsesValues = has('_error') || has('_value') || table.columns.some(({ name }) => has(name))
+    const parsesValues =
+      options.alwaysChecksValues === true ||
+      has('_error') ||
+      has('_value') ||
+      table.columns.some(({ name }) => has(name))
     this.#options = options
     this.#rowReader = parsesValues ? new RowReader(table, has) : undefined
     this.#valueSchemas = parsesValues ? new SchemaDecoder(context, `${table.topic}-value`) : undefined

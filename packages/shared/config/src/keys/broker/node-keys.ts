@@ -134,6 +134,30 @@ export const nodeKeys = configKeys({
     own: true,
     doc: 'The disk space that this broker may use for the compacted topics that it serves by key (/v1/tables). Lookups in a topic that does not fit fail.'
   }),
+  'sql.query.max.bytes': longKey({
+    defaultValue: 1024 ** 3,
+    min: 1024 ** 2,
+    own: true,
+    doc: 'How many bytes of record batches one SQL query may read. Its temporary files may be twice this size.'
+  }),
+  'sql.query.memory.max.bytes': longKey({
+    defaultValue: 512 * 1024 ** 2,
+    min: 256 * 1024 ** 2,
+    own: true,
+    doc: 'The memory that the process of one SQL query may use. It is not part of gregor.memory.max.bytes.'
+  }),
+  'sql.query.timeout.ms': intKey({
+    defaultValue: 60_000,
+    min: 1000,
+    own: true,
+    doc: 'How long one SQL query may run, including the time that its client takes to receive the result.'
+  }),
+  'sql.max.concurrent.queries': intKey({
+    defaultValue: 2,
+    min: 1,
+    own: true,
+    doc: 'How many SQL queries this broker runs at the same time. Another query waits up to 5 seconds, and then fails. Continuous queries do not count.'
+  }),
   'metrics.partitions.max': intKey({
     defaultValue: 1_000,
     min: 0,

@@ -1,0 +1,72 @@
+import { content, type HttpRequest, type HttpResponse, type Output } from '@gregor/http'
+import { requireEngine } from '../io/engine-module.ts'
+import { sqlMetrics } from '../metrics.ts'
+import { lineOf } from '../query/result-writer.ts'
+import type { QueryFailure } from '../response-lines.ts'
+import { SqlError } from '../sql-error.ts'
+import { sqlErrorOf, statuses } from './failures.ts'
+import { queryProcessesOf, type QueryRun } from './query-processes.ts'
+
+const CONTENT_TYPE = 'application/x-ndjson'
+const NEWLINE = 0x0a
+
+export interface SqlRequest {
+  readonly sql: string
+  readonly follow?: boolean
+  /** False makes every scan read its whole topic. */
+  readonly usesPushdown?: boolean
+}
+
+export const failureResponse = (error: QueryFailure): HttpResponse =>
+  content(CONTENT_TYPE, lineOf({ error }), { status: statuses[error.kind] })
+
+/** Runs a statement. The response starts with its first line, so a failure before that gets an error status. */
+export function answerSql(request: HttpRequest, statement: SqlRequest): Promise<HttpResponse> {
+  return new Promise((respond) => {
+    let output: Promise<Output> | undefined
+    let isInLine = false
+    const write = async (lines: Buffer): Promise<void> => {
+      isInLine = lines.at(-1) !== NEWLINE
+      output ??= new Promise((start) => {
+        const stream = async (started: Output): Promise<void> => {
+          start(started)
+          const error = await finished
+          // The process may have been ended in the middle of a large row.
+          if (error !== undefined) await started.write(`${isInLine ? '\n' : ''}${lineOf({ error })}`)
+        }
+        respond(content(CONTENT_TYPE, stream))
+      })
+      await (await output).write(lines)
+    }
+    const finished = outcomeOf(request, statement, write)
+    void finished.then((error) => error !== undefined && output === undefined && respond(failureResponse(error)))
+  })
+}
+
+async function outcomeOf(
+  request: HttpRequest,
+  statement: SqlRequest,
+  write: QueryRun['write']
+): Promise<QueryFailure | undefined> {
+  const { node, signal } = request
+  const failure = await run(request, statement, write).catch((error: unknown): QueryFailure => {
+    if (node.stopping.aborted)
+      return { kind: 'unavailable', message: `Broker ${node.nodeId} is shutting down. Use another broker.` }
+    const { kind, message } = sqlErrorOf(error)
+    return { kind, message }
+  })
+  const result = failure === undefined ? 'ok' : signal.aborted ? 'cancelled' : failure.kind
+  node.metrics.counter(sqlMetrics.statements, { result }).inc()
+  return failure
+}
+
+async function run(
+  { node, caller, signal }: HttpRequest,
+  statement: SqlRequest,
+  write: QueryRun['write']
+): Promise<QueryFailure | undefined> {
+  const { sql, follow = false, usesPushdown = true } = statement
+  requireEngine()
+  if (follow) throw new SqlError('unsupported', 'follow=true is not supported.')
+  return queryProcessesOf(node).run({ caller, signal, sql, usesPushdown, write })
+}

@@ -1,0 +1,20 @@
+// The entry point of the process that runs queries that end, one at a time.
+import { connectToBroker } from '@gregor/jobs/child'
+import { runStatement, type StatementRequest } from '../query/statement.ts'
+import { EngineThread } from './engine-thread.ts'
+import { entryFile } from './entry-files.ts'
+
+const engine = new EngineThread(entryFile('engine-worker'))
+
+const bridge = connectToBroker({
+  async run(request: StatementRequest) {
+    const stop = new AbortController()
+    const context = bridge.openContext(stop.signal)
+    try {
+      return await runStatement(context, (options) => engine.open(options), request)
+    } finally {
+      stop.abort()
+      context.cluster.close()
+    }
+  }
+})

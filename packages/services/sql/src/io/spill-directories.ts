@@ -1,0 +1,31 @@
+import { randomUUID } from 'node:crypto'
+import { mkdir, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import type { Logger } from '@gregor/base'
+
+/** Hands out a directory for the temporary files of each query. DuckDB creates it only if the query spills. */
+export class SpillDirectories {
+  readonly #root: string
+  readonly #logger: Logger
+  readonly #prepared: Promise<unknown>
+
+  constructor(cacheDirectory: string, logger: Logger) {
+    this.#root = join(cacheDirectory, 'sql')
+    this.#logger = logger
+    // A broker that was killed has left its directories behind.
+    this.#prepared = this.remove(this.#root)
+  }
+
+  async next(): Promise<string> {
+    await this.#prepared
+    // Queries that do not spill still work if the disk is full.
+    await mkdir(this.#root, { recursive: true, mode: 0o700 }).catch(() => {})
+    return join(this.#root, randomUUID())
+  }
+
+  async remove(directory: string): Promise<void> {
+    await rm(directory, { recursive: true, force: true, maxRetries: 3 }).catch((error: unknown) =>
+      this.#logger.warn({ directory, error }, 'Cannot remove the temporary files of an SQL query')
+    )
+  }
+}

@@ -1,0 +1,60 @@
+import type { Column } from '../engine/database.ts'
+import type { QueryProgress, ResponseLine } from '../response-lines.ts'
+import type { TextRows } from './engine.ts'
+
+/** The broker holds one piece for each query, however large the rows are. */
+const PIECE_BYTES_MAX = 256 << 10
+
+export const lineOf = (line: ResponseLine): string => `${JSON.stringify(line)}\n`
+
+/**
+ * Sends the lines of a response to the broker. The columns are held back until there is something else to send, so that
+ * a query that fails quickly gets an HTTP error status.
+ */
+export class ResultWriter {
+  rows = 0
+  readonly #send: (bytes: Buffer) => Promise<unknown>
+  #held: string | undefined
+  #sending: Promise<unknown> = Promise.resolve()
+
+  /** `send` resolves when the client can take more data. */
+  constructor(send: (bytes: Buffer) => Promise<unknown>) {
+    this.#send = send
+  }
+
+  setColumns(columns: readonly Column[]): void {
+    this.#held = lineOf({ columns })
+  }
+
+  writeValues(rows: readonly (readonly unknown[])[]): Promise<void> {
+    return this.writeRows({ count: rows.length, text: rows.map((row) => lineOf({ row })).join('') })
+  }
+
+  writeRows({ count, text }: TextRows): Promise<void> {
+    this.rows += count
+    return this.write(/NaN|Infinity/.test(text) ? withQuotedNaN(text) : text)
+  }
+
+  /** Does nothing before the columns are known, because they must be the first line. */
+  async writeProgress(progress: QueryProgress): Promise<void> {
+    if (this.#held !== undefined) await this.write(lineOf({ progress }))
+  }
+
+  async write(text: string): Promise<void> {
+    const bytes = Buffer.from((this.#held ?? '') + text)
+    this.#held = ''
+    await (this.#sending = this.#sending.then(async () => {
+      for (let at = 0; at < bytes.length;) {
+        // Pieces end with a whole line if possible, so that a query that is ended leaves no partial line.
+        const piece = bytes.subarray(at, at + PIECE_BYTES_MAX)
+        const length = piece.lastIndexOf('\n') + 1 || piece.length
+        await this.#send(piece.subarray(0, length))
+        at += length
+      }
+    }))
+  }
+}
+
+/** A value of type JSON, UNION or VARIANT can contain numbers that JSON does not allow. */
+const withQuotedNaN = (text: string): string =>
+  text.replaceAll(/"[^"\\]*(?:\\.[^"\\]*)*"|(NaN|-?Infinity)/g, (token, name?: string) => (name ? `"${name}"` : token))

@@ -1,0 +1,119 @@
+import { asError } from '@gregor/base'
+import type { ChildContext } from '@gregor/jobs'
+import type { Column } from '../engine/database.ts'
+import { asTyped, quoteText } from '../engine/quote.ts'
+import { jsonArrayOf } from '../engine/row-json.ts'
+import { SqlError } from '../sql-error.ts'
+import { checkSelect } from '../syntax/check-select.ts'
+import { engineFailureOf, explainFailure } from '../syntax/engine-errors.ts'
+import { parseSelect, sqlOf } from '../syntax/parse.ts'
+import { inspectionOf, replaceTopics } from '../syntax/topic-refs.ts'
+import type { Query } from '../syntax/tree.ts'
+import { ask } from '../tables/calls.ts'
+import { metadataColumns } from '../tables/table.ts'
+import type { QueryEngine } from './engine.ts'
+import { limitErrors, type QueryLimits } from './limits.ts'
+import type { ResultWriter } from './result-writer.ts'
+import type { ScanReport } from './scan-report.ts'
+import { connectScans, createViews, describeTopics, type TopicView } from './topic-views.ts'
+
+export interface SelectOptions {
+  readonly context: ChildContext
+  readonly db: QueryEngine
+  readonly limits: QueryLimits
+  readonly report: ScanReport
+  readonly writer: ResultWriter
+  readonly usesPushdown: boolean
+}
+
+const varchars = (...names: string[]): Column[] => names.map((name) => ({ name, type: 'VARCHAR' }))
+
+/** Runs a query that ends, or SHOW TABLES or DESCRIBE, and writes its columns and rows. */
+export async function runSelect(options: SelectOptions, text: string): Promise<void> {
+  const { context, db, writer } = options
+  const original = await parseSelect(db, text).catch((error: unknown) => Promise.reject(withQuotingHint(error, text)))
+  checkSelect(original)
+  const inspection = inspectionOf(original)
+  if (inspection?.kind === 'tables') {
+    const topics = await ask(context, 'sql.topics', null)
+    writer.setColumns([
+      ...varchars('name'),
+      { name: 'partitions', type: 'INTEGER' },
+      { name: 'compacted', type: 'BOOLEAN' }
+    ])
+    return writer.writeValues(topics.map(({ name, partitions, isCompacted }) => [name, partitions, isCompacted]))
+  }
+  // Metadata columns that the text does not mention are left out, so that PIVOT and NATURAL JOIN do not use them.
+  const metadata = metadataColumns.map(({ name }) => name).filter((name) => new RegExp(`\\b${name}\\b`, 'i').test(text))
+  const { query, refs } = replaceTopics(original, metadata)
+  const views = await describeTopics(context, refs)
+  await createViews(db, views, metadata)
+  const select = await sqlOf(db, query)
+  const run = { ...options, original, views }
+  if (inspection === undefined) return streamRows(run, select)
+  const described = await explained(run, select, () => db.rows<[string, string]>(select))
+  const hidden = inspection.isTopic ? metadataColumns.map(({ name, type }) => [name, type]) : []
+  writer.setColumns(varchars('name', 'type'))
+  await writer.writeValues([...described.map((row) => row.slice(0, 2)), ...hidden])
+}
+
+interface Run extends SelectOptions {
+  readonly original: Query
+  readonly views: readonly TopicView[]
+}
+
+async function streamRows(run: Run, select: string): Promise<void> {
+  const { db, writer } = run
+  const columns = await explained(run, `DESCRIBE ${select}`, () => db.columnsOf(select))
+  // The result may have several columns with the same name.
+  const numbered = columns.map(({ type }, index) => ({ name: `c${index}`, type }))
+  const lines = `SELECT '{"row":' || ${jsonArrayOf(numbered)} || ${quoteText('}\n')}
+    FROM (${select}) AS __result(${numbered.map(({ name }) => name).join(', ')})`
+  await explained(run, lines, async () => {
+    // now() is the start of the transaction, so it is the same when the bounds are computed and when the query runs.
+    await db.run('BEGIN')
+    await connectScans(db, run.views, run, run.usesPushdown ? select : undefined)
+    writer.setColumns(columns)
+    for await (const rows of db.stream(lines)) await writer.writeRows(rows)
+  })
+}
+
+async function explained<Value>(
+  { original, views, limits }: Run,
+  rewritten: string,
+  work: () => Promise<Value>
+): Promise<Value> {
+  try {
+    return await work()
+  } catch (error) {
+    const failure = engineFailureOf(asError(error))
+    if (failure === undefined) throw error
+    if (failure.exception_message.includes('max_temp_directory_size')) throw limitErrors.spill(limits)
+    if (failure.exception_type === 'Out of Memory') throw limitErrors.memory(limits)
+    const columns = [...views.flatMap(({ snapshot }) => snapshot.table.columns), ...metadataColumns].map(
+      ({ name }) => name
+    )
+    throw explainFailure(failure, { original, rewritten, columns, columnAdvice: columnAdviceFor(views) })
+  }
+}
+
+function columnAdviceFor(views: readonly TopicView[]): string {
+  const plain = views.find(({ snapshot }) => snapshot.table.wholeValue === 'text')?.snapshot.table
+  if (plain !== undefined) return `Topic ${plain.topic} has no schema and no JSON records, so its only column is value.`
+  return views.length === 0 ? '' : `DESCRIBE ${asTyped(views[0]!.snapshot.table.topic)} lists the columns.`
+}
+
+/** Many topic names have a dash, which SQL reads as a minus sign. */
+function withQuotingHint(error: unknown, text: string): unknown {
+  if (!(error instanceof SqlError) || error.position === undefined) return error
+  const name = /\b(?:FROM|JOIN|DESCRIBE)\s+([\w.]+)$/i.exec(
+    text.slice(Math.max(error.position - 300, 0), error.position)
+  )?.[1]
+  const rest = /^[-.][\w.-]+/.exec(text.slice(error.position))?.[0]
+  if (name === undefined || rest === undefined) return error
+  return new SqlError(
+    error.kind,
+    `${error.message} Put the topic's name in double quotes: "${name}${rest}"`,
+    error.position
+  )
+}

@@ -1,0 +1,123 @@
+import {
+  Consumer,
+  type ConsumerOptions,
+  KafkaError,
+  listOffsets,
+  partitionText,
+  requireOffsets,
+  retry
+} from '@gregor/client'
+import type { ChildContext } from '@gregor/jobs'
+import { hasLogAppendTime } from '@gregor/protocol'
+import type { Chunk, VectorData } from '../engine/chunk.ts'
+import { hullOf, type ScanBounds } from '../syntax/scan-bounds.ts'
+import { RecordDecoder } from '../tables/decode/record-decoder.ts'
+import type { TopicSnapshot } from '../tables/describe.ts'
+import type { PartitionRange } from '../tables/sample.ts'
+import { limitErrors, type QueryLimits } from './limits.ts'
+import type { ScanReport } from './scan-report.ts'
+
+const FETCH_BYTES_MAX = 1 << 20
+
+export interface ScanOptions {
+  readonly context: ChildContext
+  readonly limits: QueryLimits
+  readonly report: ScanReport
+  readonly snapshot: TopicSnapshot
+  readonly bounds: ScanBounds
+  /** Whether the query keeps only the last record of each key. */
+  readonly isByKey: boolean
+}
+
+/** Returns the offsets that can have records within the bounds. */
+export async function narrowRanges({ context, snapshot, bounds }: ScanOptions): Promise<PartitionRange[]> {
+  const offsets = hullOf(bounds.offsets)
+  const ranges = snapshot.ranges
+    .filter(({ partition }) => bounds.partitions.some(({ min, max }) => partition >= min && partition <= max))
+    .map((range) => ({
+      ...range,
+      start: Math.max(range.start, offsets.min),
+      end: Math.min(range.end, offsets.max + 1)
+    }))
+    .filter(({ start, end }) => start < end)
+  const fromMs = Math.ceil(hullOf(bounds.timestamps).min / 1000)
+  if (fromMs === Infinity) return []
+  if (fromMs <= 0) return ranges
+  // All records before the first one with this timestamp are older, even if the timestamps are not in order.
+  const found = await retry(context, async () =>
+    requireOffsets(ranges, await listOffsets(context.cluster, ranges, fromMs))
+  )
+  return ranges.flatMap((range, index) => {
+    const { offset } = found[index]!
+    return offset < 0 || offset >= range.end ? [] : [{ ...range, start: Math.max(range.start, offset) }]
+  })
+}
+
+/** Reads the ranges, and converts their records to chunks with the given columns. */
+export async function* scanTopic(
+  options: ScanOptions,
+  ranges: readonly PartitionRange[],
+  columns: readonly string[]
+): AsyncGenerator<Chunk, void> {
+  const { context, limits, report, snapshot, bounds } = options
+  const { table } = snapshot
+  const ends = new Map(ranges.map(({ partition, end }) => [partition, end]))
+  const counters = new Map(
+    ranges.map(({ partition, start }) => [partition, report.badRecordCounter(table.topic, partition, start)])
+  )
+  const onBadRecord = (partition: number, offset: number, problem: string) => counters.get(partition)!(offset, problem)
+  const decoder = new RecordDecoder(context, { table, columns, onBadRecord, alwaysChecksValues: true })
+  const counted = (chunk: Chunk): Chunk => {
+    report.recordsRead += chunk.rows
+    if (options.isByKey && hasNull(chunk.columns[columns.indexOf('_key')]))
+      report.warn(`Records of topic ${table.topic} that have no key were left out. history(…) includes them.`)
+    return chunk
+  }
+  // A producer can choose any timestamp, so only the broker's timestamps tell that all later records are too new.
+  const untilMs = snapshot.facts.hasLogAppendTime ? hullOf(bounds.timestamps).max / 1000 : Infinity
+  const consumer = new Consumer(context, {
+    readCommitted: true,
+    prefetch: true,
+    fetchBytesMax: FETCH_BYTES_MAX,
+    endOf: ({ partition }) => ends.get(partition)!,
+    outOfRange: skipDeleted(report, ends)
+  })
+  for await (const { place, records } of consumer.readToEnd(
+    ranges.map((range) => ({ ...range, offset: range.start }))
+  )) {
+    const tooNew = records.batches.find((batch) => hasLogAppendTime(batch.attributes) && batch.maxTimestamp > untilMs)
+    const endOffset = Math.min(ends.get(place.partition)!, tooNew?.baseOffset ?? Infinity)
+    if (tooNew !== undefined) consumer.unassign([place])
+    for (const batch of records.batches) if (batch.baseOffset < endOffset) report.bytesRead += batch.sizeBytes
+    if (report.bytesRead > limits.readBytes) throw limitErrors.read(limits)
+    for await (const chunk of decoder.decode({ place, records, endOffset })) yield counted(chunk)
+  }
+  context.stopping.throwIfAborted()
+  const rest = decoder.flush()
+  if (rest !== undefined) yield counted(rest)
+}
+
+function skipDeleted(
+  report: ScanReport,
+  ends: ReadonlyMap<number, number>
+): NonNullable<ConsumerOptions['outOfRange']> {
+  return (position, log) => {
+    const name = partitionText(position)
+    if (position.offset > log.end)
+      throw new KafkaError(`${name} was truncated or created again while the query ran. Run the query again.`, {
+        retriable: false
+      })
+    const last = Math.min(log.start, ends.get(position.partition)!) - 1
+    report.warn(
+      `Offsets ${position.offset} to ${last} of ${name} were deleted while the query ran, and are missing from the result.`
+    )
+    return log.start
+  }
+}
+
+function hasNull(vector: VectorData | undefined): boolean {
+  if (vector === undefined) return false
+  const bits = new Uint8Array(vector.validity)
+  for (let row = 0; row < vector.count; row++) if ((bits[row >> 3]! & (1 << (row & 7))) === 0) return true
+  return false
+}

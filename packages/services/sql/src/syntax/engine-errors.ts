@@ -1,0 +1,67 @@
+import { nearestName } from '@gregor/config'
+import { asTyped } from '../engine/quote.ts'
+import { SqlError } from '../sql-error.ts'
+import type { Query } from './tree.ts'
+import { expressionsIn } from './walk.ts'
+
+/** What DuckDB reports with the setting `errors_as_json`. */
+export interface EngineFailure {
+  readonly exception_type: string
+  readonly exception_message: string
+  readonly position?: string
+}
+
+export function engineFailureOf({ message }: Error): EngineFailure | undefined {
+  const start = message.indexOf('{"exception_type"')
+  try {
+    return start < 0 ? undefined : (JSON.parse(message.slice(start)) as EngineFailure)
+  } catch {
+    return undefined
+  }
+}
+
+export interface FailedQuery {
+  /** The tree of the text that the user wrote. */
+  readonly original: Query
+  /** The text that DuckDB ran. */
+  readonly rewritten: string
+  readonly columns: readonly string[]
+  /** Said about an unknown column if no other name is similar. */
+  readonly columnAdvice: string
+}
+
+const UNKNOWN_COLUMN =
+  /^(?:Referenced column|.* does not have a column named|Could not find key) "(.*?)"(?: not found| in struct|$)/m
+
+/** Rewords DuckDB's message, and finds the position in the user's text. */
+export function explainFailure(failure: EngineFailure, query: FailedQuery): SqlError {
+  const message = failure.exception_message.replace(/\n+LINE \d+:[^]*/, '').trim()
+  const column = UNKNOWN_COLUMN.exec(message)?.[1]
+  if (column === undefined)
+    return new SqlError('invalid', message, positionOf(query.original, nameAt(query.rewritten, failure)))
+  const listed = /Candidate (?:bindings|Entries):(.*)/.exec(message)?.[1] ?? ''
+  const candidates = Array.from(listed.matchAll(/"(.+?)"/g), ([, name]) => name!)
+  const known = [...(message.includes(' in struct') ? [] : query.columns), ...candidates]
+  const lowercase = known.map((name) => name.toLowerCase())
+  const position = positionOf(query.original, column)
+  // The column exists, but not in this part of the query.
+  if (lowercase.includes(column.toLowerCase())) return new SqlError('invalid', message, position)
+  const nearest = known[lowercase.indexOf(nearestName(column.toLowerCase(), lowercase) ?? '')]
+  const advice = nearest === undefined ? query.columnAdvice : `Did you mean ${asTyped(nearest)}?`
+  return new SqlError('invalid', `Column ${asTyped(column)} does not exist. ${advice}`.trim(), position)
+}
+
+function nameAt(text: string, { position }: EngineFailure): string | undefined {
+  const rest = position === undefined ? '' : Buffer.from(text).toString('utf8', Number(position))
+  return /^"?([\p{L}\d_]+|[-+*/%|<>=~^]+)/u.exec(rest)?.[1]
+}
+
+/** The rewritten text has other positions, so this looks for the first column or function with the same name. */
+function positionOf(query: Query, name: string | undefined): number | undefined {
+  const positions = expressionsIn(query).flatMap((expression) => {
+    const called = expression.class === 'FUNCTION' || expression.class === 'WINDOW' ? [expression.function_name] : []
+    const names = expression.class === 'COLUMN_REF' ? expression.column_names : called
+    return names.some((other) => other.toLowerCase() === name?.toLowerCase()) ? (expression.query_location ?? []) : []
+  })
+  return positions.length === 0 ? undefined : Math.min(...positions)
+}

@@ -1,0 +1,123 @@
+import type { Database } from '../engine/database.ts'
+import { walk } from './walk.ts'
+
+/** Both ends are inclusive, and may be infinite. */
+export interface Interval {
+  readonly min: number
+  readonly max: number
+}
+
+/** The records that a scan may need. The query still applies its filters, so the bounds may be too wide. */
+export interface ScanBounds {
+  readonly partitions: readonly Interval[]
+  readonly offsets: readonly Interval[]
+  /** Microseconds since 1970. */
+  readonly timestamps: readonly Interval[]
+}
+
+const all: readonly Interval[] = [{ min: -Infinity, max: Infinity }]
+export const unbounded: ScanBounds = { partitions: all, offsets: all, timestamps: all }
+
+/** These optimizers would remove the scans of empty tables, or read a table in ways that hide its filters. */
+export const DISABLED_OPTIMIZERS = 'statistics_propagation,late_materialization,common_subplan'
+
+interface Constant {
+  readonly type: { readonly id: string }
+  readonly value?: unknown
+}
+
+interface Filter {
+  readonly filter_type: string
+  readonly comparison_type?: string
+  readonly constant?: Constant
+  readonly values?: readonly Constant[]
+  readonly child_filter?: Filter
+  readonly child_filters?: readonly Filter[]
+}
+
+interface Get {
+  readonly type: 'LOGICAL_GET'
+  readonly names: readonly string[]
+  readonly function_data?: { readonly table?: string }
+  readonly column_indexes: readonly { readonly index: number }[]
+  readonly table_filters_by_projection?: boolean
+  readonly table_filters: { readonly filters: readonly { readonly key: number; readonly value: Filter }[] }
+}
+
+/**
+ * Returns the bounds of each table that `select` reads. DuckDB does not pass filters to table functions, so the query
+ * is planned against empty tables, and the filters that the optimizer moved into each scan are taken from the plan.
+ */
+export async function scanBoundsOf(db: Database, select: string): Promise<Map<string, ScanBounds>> {
+  const [row] = await db.rows<[string]>('SELECT json_serialize_plan($1::VARCHAR, optimize := true)::VARCHAR', [select])
+  const bounds = new Map<string, ScanBounds>()
+  walk(parsePlan(row![0]), (node) => {
+    const get = node as Get
+    const table = get.type === 'LOGICAL_GET' ? get.function_data?.table : undefined
+    if (table === undefined) return
+    // A common table expression may be inlined several times, with different filters.
+    const { partitions = [], offsets = [], timestamps = [] } = bounds.get(table) ?? {}
+    bounds.set(table, {
+      partitions: [...partitions, ...intervalsOn(get, '_partition', 'INTEGER')],
+      offsets: [...offsets, ...intervalsOn(get, '_offset', 'BIGINT')],
+      timestamps: [...timestamps, ...intervalsOn(get, '_timestamp', 'TIMESTAMP')]
+    })
+  })
+  return bounds
+}
+
+/** A plan with a NaN or an infinite constant is not valid JSON. */
+const parsePlan = (text: string): unknown =>
+  JSON.parse(
+    text.replaceAll(/"[^"\\]*(?:\\.[^"\\]*)*"|(NaN|-?Infinity)/g, (token, name?: string) => (name ? 'null' : token))
+  )
+
+function intervalsOn(get: Get, column: string, type: string): readonly Interval[] {
+  const indexOf = (key: number) => (get.table_filters_by_projection === true ? get.column_indexes[key]?.index : key)
+  const own = get.table_filters.filters.filter(({ key }) => get.names[indexOf(key) ?? -1] === column)
+  return own.map(({ value }) => intervalsOf(value, type)).reduce(intersection, all)
+}
+
+function intervalsOf(filter: Filter, type: string): readonly Interval[] {
+  const children = (filter.child_filters ?? []).map((child) => intervalsOf(child, type))
+  switch (filter.filter_type.replace('LEGACY_', '')) {
+    case 'CONSTANT_COMPARISON':
+      return compared(filter.comparison_type!, filter.constant!, type)
+    case 'IN_FILTER':
+      return filter.values!.flatMap((value) => compared('COMPARE_EQUAL', value, type))
+    case 'OPTIONAL_FILTER':
+      return filter.child_filter ? intervalsOf(filter.child_filter, type) : all
+    case 'CONJUNCTION_AND':
+      return children.reduce(intersection, all)
+    case 'CONJUNCTION_OR':
+      return children.length > 0 ? children.flat() : all
+    default:
+      return all
+  }
+}
+
+function compared(comparison: string, constant: Constant, type: string): readonly Interval[] {
+  const value = constant.value as number
+  if (constant.type.id !== type || !Number.isSafeInteger(value)) return all
+  const intervals: Partial<Record<string, Interval>> = {
+    COMPARE_EQUAL: { min: value, max: value },
+    COMPARE_GREATERTHAN: { min: value + 1, max: Infinity },
+    COMPARE_GREATERTHANOREQUALTO: { min: value, max: Infinity },
+    COMPARE_LESSTHAN: { min: -Infinity, max: value - 1 },
+    COMPARE_LESSTHANOREQUALTO: { min: -Infinity, max: value }
+  }
+  const interval = intervals[comparison]
+  return interval === undefined ? all : [interval]
+}
+
+function intersection(left: readonly Interval[], right: readonly Interval[]): readonly Interval[] {
+  const pairs = left.flatMap((a) => right.map((b) => ({ min: Math.max(a.min, b.min), max: Math.min(a.max, b.max) })))
+  return pairs.filter(({ min, max }) => min <= max)
+}
+
+/** Returns the smallest interval that covers all of `intervals`. If there are none, `min` is greater than `max`. */
+export const hullOf = (intervals: readonly Interval[]): Interval =>
+  intervals.reduce((a, b) => ({ min: Math.min(a.min, b.min), max: Math.max(a.max, b.max) }), {
+    min: Infinity,
+    max: -Infinity
+  })

@@ -1,0 +1,143 @@
+import { SqlError } from '../sql-error.ts'
+import { baseTable, columnRef } from './build.ts'
+import type { BaseTable, Expression, Query, Select, Star, TableFunction, TableRef } from './tree.ts'
+import { isQuery, mapExpressions, mapFields, mapTableRefs, tableRefsIn } from './walk.ts'
+
+/** One place where a query reads a topic. */
+export interface TopicRef {
+  readonly topic: string
+  readonly mode: 'default' | 'history' | 'latest'
+  /** The name of the view that the rewritten query reads instead. */
+  readonly view: string
+  readonly position: number | undefined
+}
+
+const VIEW_PREFIX = '__topic_'
+const windowFunctions = new Set(['tumble', 'hop', 'session'])
+
+/**
+ * Replaces each reference to a topic with a view of its own, so that each scan can have its own bounds. The views will
+ * have the metadata columns in `hidden`, which are therefore excluded from every `*`.
+ */
+export function replaceTopics(query: Query, hidden: readonly string[]): { query: Query; refs: TopicRef[] } {
+  const refs: TopicRef[] = []
+  const add = (ref: Omit<TopicRef, 'view'>): string => {
+    refs.push({ ...ref, view: `${VIEW_PREFIX}${refs.length}` })
+    return refs.at(-1)!.view
+  }
+  const replaced = mapTableRefs(query, (table, commonTables): TableRef => {
+    if (table.type !== 'BASE_TABLE' && table.type !== 'TABLE_FUNCTION') return table
+    const ref = topicOf(table)
+    if (ref === undefined) return table
+    if (ref.mode === 'default' && commonTables.has(ref.topic.toLowerCase())) return table
+    const alias = table.alias || ref.topic
+    if (table.type === 'TABLE_FUNCTION' && windowFunctions.has(nameOf(table))) {
+      const operands = table.function.arguments.with(0, { name: '', expression: columnRef(add(ref)) })
+      return { ...table, alias, function: { ...table.function, arguments: operands } }
+    }
+    if (table.type === 'BASE_TABLE' && table.at_clause !== null)
+      throw new SqlError('unsupported', 'AT is not supported. Filter by _timestamp or _offset.', ref.position)
+    return { ...baseTable(add(ref), alias), sample: table.sample, column_name_alias: table.column_name_alias }
+  })
+  return { query: hidden.length === 0 ? replaced : hideColumns(replaced, hidden), refs }
+}
+
+const nameOf = (table: TableFunction): string => table.function.function_name.toLowerCase()
+
+function topicOf(table: BaseTable | TableFunction): Omit<TopicRef, 'view'> | undefined {
+  const position = table.query_location
+  if (table.type === 'BASE_TABLE') return { topic: table.qualified_name.path.join('.'), mode: 'default', position }
+  const call = windowFunctions.has(nameOf(table)) ? table.function.arguments[0]?.expression : table.function
+  const mode = call?.class === 'FUNCTION' ? call.function_name.toLowerCase() : undefined
+  if (call?.class !== 'FUNCTION' || (mode !== 'history' && mode !== 'latest')) {
+    const topic = nameIn(call)
+    return topic === undefined ? undefined : { topic, mode: 'default', position: call?.query_location ?? position }
+  }
+  const topic = call.arguments.length === 1 ? nameIn(call.arguments[0]!.expression) : undefined
+  if (topic !== undefined) return { topic, mode, position }
+  throw new SqlError('invalid', `${mode} takes the name of one topic, as in ${mode}("my-topic").`, position)
+}
+
+function nameIn(expression: Expression | undefined): string | undefined {
+  if (expression?.class === 'COLUMN_REF') return expression.column_names.join('.')
+  return expression?.class === 'CONSTANT' && expression.literal.kind === 'STRING' ? expression.literal.text : undefined
+}
+
+function hideColumns<Node>(node: Node, hidden: readonly string[]): Node {
+  const copy = mapFields(node, (field) => hideColumns(field, hidden))
+  return isQuery(copy) && copy.type === 'SELECT_NODE' ? (hideInSelect(copy, hidden) as Node) : copy
+}
+
+function hideInSelect(select: Select, hidden: readonly string[]): Select {
+  const columns = hiddenColumnsOf(select.from_table, hidden)
+  const hide = (expression: Expression): Expression | undefined => {
+    if (expression.class === 'SUBQUERY') return expression
+    if (expression.class !== 'STAR' || expression.expr !== null) return undefined
+    const added = columns.filter((column) => isExpandedBy(expression, column))
+    return { ...expression, qualified_exclude_list: [...expression.qualified_exclude_list, ...added] }
+  }
+  return {
+    ...select,
+    select_list: mapExpressions(select.select_list, hide),
+    where_clause: mapExpressions(select.where_clause, hide)
+  }
+}
+
+interface HiddenColumn {
+  readonly catalog: ''
+  readonly schema: ''
+  readonly table: string
+  readonly column: string
+}
+
+const isSameName = (a: string, b: string): boolean => a.toLowerCase() === b.toLowerCase()
+
+function hiddenColumnsOf(table: TableRef, hidden: readonly string[]): HiddenColumn[] {
+  if (table.type === 'JOIN') {
+    const left = hiddenColumnsOf(table.left, hidden)
+    const right = hiddenColumnsOf(table.right, hidden)
+    if (table.ref_type === 'NATURAL' && left.length > 0 && right.length > 0) {
+      const message = `NATURAL JOIN would also compare ${hidden.join(', ')}. List the columns with USING.`
+      throw new SqlError('unsupported', message, table.query_location)
+    }
+    const visible = table.join_type === 'SEMI' || table.join_type === 'ANTI' ? left : [...left, ...right]
+    return visible.filter(({ column }) => !table.using_columns.some((name) => isSameName(name, column)))
+  }
+  const first = table.type === 'TABLE_FUNCTION' ? nameIn(table.function.arguments[0]?.expression) : undefined
+  if (!(table.type === 'BASE_TABLE' ? table.table_name : first)?.startsWith(VIEW_PREFIX)) return []
+  return hidden.map((column) => ({ catalog: '', schema: '', table: table.alias, column }))
+}
+
+/** False if the star belongs to another table, or already excludes, replaces or renames the column. */
+function isExpandedBy(star: Star, { table, column }: HiddenColumn): boolean {
+  if (star.relation_name !== '' && !isSameName(star.relation_name, table)) return false
+  const listed = [...star.qualified_exclude_list, ...star.rename_list.map(({ key }) => key)]
+  const names = [
+    ...star.exclude_list,
+    ...star.replace_list.map(({ key }) => key),
+    ...listed.filter((other) => !other.table || isSameName(other.table, table)).map((other) => other.column)
+  ]
+  return !names.some((name) => isSameName(name, column))
+}
+
+interface ShowRef {
+  readonly show_type: string
+  readonly table_name: string
+  readonly query: Query | null
+}
+
+export type Inspection = { readonly kind: 'tables' } | { readonly kind: 'describe'; readonly isTopic: boolean }
+
+/** Recognizes SHOW TABLES and DESCRIBE. Other SHOW statements would list DuckDB's own catalog, and are refused. */
+export function inspectionOf(query: Query): Inspection | undefined {
+  const own = query.type === 'SELECT_NODE' && query.from_table.type === 'SHOW_REF' ? query.from_table : undefined
+  const show = own as ShowRef | undefined
+  if (show?.table_name === '"tables"') return { kind: 'tables' }
+  for (const table of tableRefsIn(query))
+    if (table.type === 'SHOW_REF' && (table as unknown as ShowRef).query === null)
+      throw new SqlError('unsupported', 'Use SHOW TABLES, SHOW QUERIES or DESCRIBE followed by the name of a topic.')
+  if (show?.show_type !== 'DESCRIBE' || show.query === null) return undefined
+  const [first, other] = show.query.type === 'SELECT_NODE' ? show.query.select_list : []
+  // For `DESCRIBE topic`, the parser adds a star that has no position.
+  return { kind: 'describe', isTopic: first?.class === 'STAR' && !other && first.query_location === undefined }
+}
