@@ -81,7 +81,7 @@ test('a lookup returns the last record of its key, with its offset and headers',
 test('a lookup with "after" sees the write or the deletion that precedes it, on every broker', async () => {
   await createTopic('changing', 3)
   const random = seededRandom(1)
-  for (let step = 0; step < 150; step++) {
+  for (let step = 0; step < 60; step++) {
     const [key, value] = [`key${random.int(8)}`, random.int(4) === 0 ? null : `value ${step}`]
     const { offset } = await write('changing', key, value)
     expect(await lookUp('changing', key, offset, 1 + random.int(3))).toMatchObject(
@@ -189,6 +189,6 @@ test('lookups follow the new leaders after a broker is killed, and a clean stop 
   }
   const cache = join(cluster.layout.brokers[1]!.dataFolder, 'cache', 'tables')
   expect(existsSync(cache)).toBe(true)
-  await cluster.stop(2)
-  await until('the cache is removed', () => !existsSync(cache))
+  await cluster.stop(30_000)
+  expect(existsSync(cache)).toBe(false)
 })

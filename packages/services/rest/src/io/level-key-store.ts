@@ -31,7 +31,11 @@ export async function openLevelKeyStore(directory: string): Promise<KeyStore> {
     async read(range, limit): Promise<Entry[]> {
       const limits = { ...bounds(range), highWaterMarkBytes: READ_BYTES_MAX }
       const iterator = level.iterator(limits)
-      return iterator.nextv(limit).finally(() => iterator.close())
+      try {
+        return await iterator.nextv(limit)
+      } finally {
+        await iterator.close()
+      }
     },
     readAll(range) {
       const cached = { ...bounds(range), fillCache: true }
@@ -42,6 +46,9 @@ export async function openLevelKeyStore(directory: string): Promise<KeyStore> {
       await compactable.compactRange(range.from, range.to)
     },
     sizeBytes: ({ from, to } = allKeys) => compactable.approximateSize(from, to),
-    destroy: () => level.close().finally(removeFiles)
+    async destroy() {
+      await level.close()
+      await removeFiles()
+    }
   }
 }

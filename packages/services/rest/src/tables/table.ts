@@ -38,7 +38,7 @@ export class Table {
   readonly #session: OpenSession
   readonly #consumer: HttpConsumer
   readonly #waiting = new Set<AbortController>()
-  #checking: Promise<void> | undefined
+  #isChecking = false
   #failure: Error | undefined
 
   constructor(topic: string, number: number, ports: TablePorts) {
@@ -95,10 +95,12 @@ export class Table {
 
   /** Asks the leaders for their offsets in the background. Concurrent lookups share one request. */
   check(): void {
-    this.#checking ??= this.#check()
+    if (this.#isChecking) return
+    this.#isChecking = true
+    void this.#check()
       .catch((error: unknown) => this.close(asError(error)))
       .finally(() => {
-        this.#checking = undefined
+        this.#isChecking = false
         this.#wake()
       })
   }

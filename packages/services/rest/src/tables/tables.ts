@@ -108,7 +108,7 @@ export class Tables {
   readonly #review = (): void => {
     const nowMs = this.#node.clock.monotonicMs()
     for (const [topic, { table, usedAtMs }] of this.#open) {
-      // Once the cleaner has removed a tombstone that the table has not read, the table would keep that key for ever.
+      // Once the cleaner has removed a tombstone that the table has not read, the table would keep that key forever.
       const tombstoneMs = Math.max(topicConfigOf(this.#node, topic)['delete.retention.ms'], 4 * REVIEW_EVERY_MS)
       if (table.failure !== undefined || nowMs - usedAtMs > IDLE_MS_MAX) this.#drop(topic, 'is no longer followed')
       else if (table.progress.isStalled(nowMs - tombstoneMs + REVIEW_EVERY_MS)) this.#drop(topic, 'must be read again')
