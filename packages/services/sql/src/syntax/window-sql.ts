@@ -1,0 +1,41 @@
+/** Durations are in microseconds. */
+export type WindowSpec =
+  | { readonly kind: 'tumble'; readonly size: number }
+  | { readonly kind: 'hop'; readonly size: number; readonly slide: number }
+  | { readonly kind: 'session'; readonly gap: number }
+
+export type FixedWindowSpec = Exclude<WindowSpec, { kind: 'session' }>
+
+export const plus = (time: string, micros: number): string =>
+  micros === 0 ? time : `(${time} + to_microseconds(${micros}))`
+
+/** Rounds down to a multiple of `step` since 1970. The remainder of a negative number is negative, hence the second `%`. */
+const floorMicros = (micros: string, step: number): string => `(${micros} - (${micros} % ${step} + ${step}) % ${step})`
+
+/** The start of the earliest window that contains `time`. */
+export function firstWindowStart(spec: FixedWindowSpec, time: string): string {
+  if (spec.kind === 'tumble') return `make_timestamp(${floorMicros(`epoch_us(${time})`, spec.size)})`
+  return `make_timestamp(${floorMicros(`(epoch_us(${time}) - ${spec.size})`, spec.slide)} + ${spec.slide})`
+}
+
+/** An item of a select list with the start of each window that contains `time`. For `hop`, it multiplies the row. */
+export function windowStarts(spec: FixedWindowSpec, time: string): string {
+  const first = firstWindowStart(spec, time)
+  return spec.kind === 'tumble' ? first : `unnest(generate_series(${first}, ${time}, to_microseconds(${spec.slide})))`
+}
+
+export interface SessionColumns {
+  readonly time: string
+  readonly keys: readonly string[]
+  readonly start: string
+  readonly end: string
+}
+
+/** Selects the rows of `from` with the bounds of their sessions. Rows at most `gap` apart share a session. */
+export function sessionsOf(from: string, gap: number, { time, keys, start, end }: SessionColumns): string {
+  const over = `${keys.length > 0 ? `PARTITION BY ${keys.join(', ')} ` : ''}ORDER BY ${time}`
+  const isFirst = `coalesce(${time} > ${plus(`lag(${time}) OVER (${over})`, gap)}, true)`
+  return `SELECT * EXCLUDE (__opens), ${plus(`max(${time}) OVER (PARTITION BY ${[...keys, start].join(', ')})`, gap)} AS ${end}
+    FROM (SELECT *, max(${time}) FILTER (__opens) OVER (${over}) AS ${start}
+      FROM (SELECT *, ${isFirst} AS __opens FROM ${from}))`
+}

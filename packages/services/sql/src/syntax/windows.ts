@@ -1,0 +1,105 @@
+import type { Database } from '../engine/database.ts'
+import { SqlError } from '../sql-error.ts'
+import { subqueryRef } from './build.ts'
+import { parseSelect, sqlOfExpression } from './parse.ts'
+import { tableArgument } from './topics.ts'
+import type { Expression, Query, TableFunction, TableRef } from './tree.ts'
+import { expressionsIn, mapExpressions, mapTableRefs, tableRefsIn } from './walk.ts'
+import { plus, sessionsOf, type WindowSpec, windowStarts } from './window-sql.ts'
+
+const usages = new Map([
+  ['tumble', 'tumble(table, time, size), such as tumble(bids, _timestamp, INTERVAL 1 MINUTE)'],
+  ['hop', 'hop(table, time, slide, size), such as hop(bids, _timestamp, INTERVAL 10 SECONDS, INTERVAL 1 MINUTE)'],
+  ['session', 'session(table, time, gap, key, …), such as session(bids, _timestamp, INTERVAL 5 MINUTES, bidder)']
+])
+
+/** Each record is copied once for each of its windows. */
+const MAX_WINDOWS_PER_RECORD = 10_000
+
+export interface WindowedTable {
+  readonly table: TableRef
+  readonly time: Expression
+  /** Only sessions have keys. */
+  readonly keys: readonly Expression[]
+  readonly spec: WindowSpec
+  /** The name that qualifies the columns: the alias of the call, or else the name of its table. */
+  readonly alias: string
+}
+
+export const isWindowed = (table: TableRef): table is TableFunction =>
+  table.type === 'TABLE_FUNCTION' && usages.has(table.function.function_name.toLowerCase())
+
+/** Checks a call of `tumble`, `hop` or `session`, and computes its durations. */
+export async function readWindow(db: Database, call: TableFunction): Promise<WindowedTable> {
+  const kind = call.function.function_name.toLowerCase()
+  const fail = (problem: string): never => {
+    throw new SqlError('invalid', `${problem} Write ${usages.get(kind)}.`, call.query_location)
+  }
+  const [source, time, first, ...rest] = call.function.arguments.map(({ expression }) => expression)
+  const isCountRight = kind === 'session' || rest.length === (kind === 'hop' ? 1 : 0)
+  if (!source || !time || !first || !isCountRight) return fail(`${kind} has the wrong number of arguments.`)
+  if (call.function.arguments.some(({ name }) => name !== '')) fail(`The arguments of ${kind} have no names.`)
+  if (call.with_ordinality === 'WITH_ORDINALITY' || call.column_name_alias.length > 0)
+    fail(`${kind} takes neither WITH ORDINALITY nor a list of column names.`)
+  const table = tableArgument(source) ?? fail(`The first argument of ${kind} must be a topic or a subquery.`)
+  const duration = async (expression: Expression): Promise<number> => {
+    const micros = await microsOf(db, expression)
+    if (micros !== undefined && micros > 0) return micros
+    return fail(`A duration of ${kind} must be a constant, positive INTERVAL without months or years.`)
+  }
+  const length = await duration(first)
+  const windowed = { table, time, alias: call.alias || (table.type === 'BASE_TABLE' ? table.table_name : kind) }
+  if (kind === 'session') return { ...windowed, keys: rest, spec: { kind, gap: length } }
+  if (!rest[0]) return { ...windowed, keys: [], spec: { kind: 'tumble', size: length } }
+  const size = await duration(rest[0])
+  if (size < length) fail('The slide of hop is longer than its size.')
+  if (size / length > MAX_WINDOWS_PER_RECORD) fail(`The size of hop is more than ${MAX_WINDOWS_PER_RECORD} slides.`)
+  return { ...windowed, keys: [], spec: { kind: 'hop', slide: length, size } }
+}
+
+/** Returns the length of a constant interval. An interval with months has no fixed length. */
+export async function microsOf(db: Database, interval: Expression): Promise<number | undefined> {
+  if (expressionsIn(interval).some((part) => part.class === 'COLUMN_REF' || part.class === 'SUBQUERY')) return undefined
+  const select = `SELECT epoch_us(i) FROM (SELECT try_cast(${await sqlOfExpression(db, interval)} AS INTERVAL) AS i)
+    WHERE datepart('month', i) = 0 AND datepart('year', i) = 0`
+  // An expression that DuckDB cannot evaluate as an interval is not a duration, which the caller reports.
+  const [row] = await db.rows<[bigint]>(select).catch(() => [])
+  return row && Number.isSafeInteger(Number(row[0])) ? Number(row[0]) : undefined
+}
+
+/**
+ * Replaces each call of `tumble`, `hop` and `session` with a subquery that has `SELECT *` of its table, followed by
+ * `window_start` and `window_end`. Rows without a time are in no window. `keep` names columns that `*` leaves out, and
+ * that the subquery over a topic selects as well.
+ */
+export async function expandWindows(db: Database, query: Query, keep: readonly string[] = []): Promise<Query> {
+  // The innermost call comes last, and a replacement may reveal a call that was an argument.
+  const call = tableRefsIn(query).findLast(isWindowed)
+  if (!call) return query
+  const windowed = await readWindow(db, call)
+  const expanded = { ...subqueryRef(await windowQuery(db, windowed, keep), windowed.alias), sample: call.sample }
+  const text = JSON.stringify(call)
+  const replaced = mapTableRefs(query, (table) => (isWindowed(table) && JSON.stringify(table) === text ? expanded : table))
+  return expandWindows(db, replaced, keep)
+}
+
+async function windowQuery(db: Database, window: WindowedTable, keep: readonly string[]): Promise<Query> {
+  const { table, time, keys, spec } = window
+  const keyNames = keys.map((_, index) => `__window_key_${index}`)
+  const added = ['__window_time', ...keyNames]
+  const items = ['*', ...(table.type === 'SUBQUERY' ? [] : keep), 'CAST(__argument_0 AS TIMESTAMP) AS __window_time']
+  items.push(...keyNames.map((name, index) => `__argument_${index + 1} AS ${name}`))
+  const rows = `(FROM (SELECT ${items.join(', ')} FROM __table) WHERE isfinite(__window_time))`
+  const windows =
+    spec.kind === 'session'
+      ? sessionsOf(rows, spec.gap, { time: '__window_time', keys: keyNames, start: 'window_start', end: 'window_end' })
+      : `SELECT *, ${plus('window_start', spec.size)} AS window_end
+        FROM (SELECT *, ${windowStarts(spec, '__window_time')} AS window_start FROM ${rows})`
+  const template = await parseSelect(db, `SELECT * EXCLUDE (${added.join(', ')}) FROM (${windows})`)
+  const values = new Map([time, ...keys].map((expression, index) => [`__argument_${index}`, expression]))
+  const filled = mapExpressions(template, (expression) => {
+    const value = expression.class === 'COLUMN_REF' ? values.get(expression.column_names.join('.')) : undefined
+    return value && { ...value, alias: expression.alias }
+  })
+  return mapTableRefs(filled, (from) => (from.type === 'BASE_TABLE' && from.table_name === '__table' ? table : from))
+}
