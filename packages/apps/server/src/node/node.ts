@@ -227,7 +227,9 @@ class Node {
       const { letGo } = await controller.lifecycle.controlledShutdown(CONTROLLED_SHUTDOWN_MS)
       logger.info(
         {},
-        letGo ? 'shutdown: leadership of all partitions transferred' : 'shutdown: no controller responded; continuing'
+        letGo
+          ? 'shutdown: the controller has moved every leadership that another replica can take'
+          : 'shutdown: no controller responded; continuing'
       )
     }
     logger.info({}, 'shutdown: closing the listeners')
