@@ -14,7 +14,7 @@ export interface PlanInput {
   readonly role: 'stream' | 'table'
   /** A TIMESTAMP expression over `columns`. Only inputs that have one determine the watermark. */
   readonly eventTime?: string
-  /** A condition over `columns` and `previous_watermark`. The task rejects the matching records as late. */
+  /** A condition over `columns`, which reads the previous watermark itself. The task rejects the matching records as late. */
   readonly isLate?: string
 }
 
@@ -34,7 +34,8 @@ export interface PlanOutput {
   readonly key: readonly string[]
   /**
    * Selects the results of the step that has just run: `columns`, followed by `__deleted` (BOOLEAN), `__timestamp`
-   * (TIMESTAMP or NULL) and `__key` (VARCHAR or NULL; the key of the source record). A view returns each key at most once.
+   * (TIMESTAMP), `__key` (VARCHAR) and `__partition` (INTEGER). The last three describe the source record, and are NULL
+   * for a row that has none. A view returns each key at most once.
    */
   readonly select: string
 }
@@ -46,9 +47,7 @@ export interface Plan {
   readonly inputs: readonly PlanInput[]
   /** The task creates, saves and restores these tables. */
   readonly state: readonly StateTable[]
-  /** Creates temporary working tables. It runs once per process, after the task has created the other tables. */
-  readonly setup: readonly string[]
-  /** The statements of one step. They also run without new records if the watermark has advanced. */
+  /** The statements of one step, which create their own temporary tables. They also run without new records if the watermark has advanced. */
   readonly step: readonly string[]
   readonly output: PlanOutput
 }

@@ -1,0 +1,44 @@
+import type { Relation } from '../../syntax/analysis/relation.ts'
+import type { PlanBuilder } from './builder.ts'
+import type { Stage } from './stage.ts'
+import { aggregate } from './stages/aggregate.ts'
+import { asOfJoin } from './stages/as-of-join.ts'
+import { sidesOf } from './stages/join-sides.ts'
+import { join } from './stages/join.ts'
+import { extend, filter, unionAll } from './stages/row-by-row.ts'
+import { lastValuesOf, recordsOf } from './stages/scan.ts'
+import { windowFunction } from './stages/top-rows.ts'
+import { fixedWindows, sessions } from './stages/windows.ts'
+
+/** Where a relation is used: only filters and projections lie between it and the `output`, or the `versions` of an ASOF JOIN. */
+type Use = 'output' | 'versions' | 'other'
+
+export function compile(plan: PlanBuilder, relation: Relation, use: Use = 'other'): Stage {
+  switch (relation.kind) {
+    case 'scan':
+      if (relation.isLatest) return lastValuesOf(plan, relation)
+      return recordsOf(plan, relation, use === 'versions' && relation.table.isCompacted ? 'table' : 'stream')
+    case 'filter':
+      return filter(plan, compile(plan, relation.input, use), relation.condition)
+    case 'extend': {
+      const unnests = use === 'output' && relation.items.some((item) => item.unnests)
+      return extend(compile(plan, relation.input, unnests ? 'other' : use), relation.items)
+    }
+    case 'windows': {
+      const input = compile(plan, relation.input)
+      const { spec } = relation
+      return spec.kind === 'session' ? sessions(plan, input, relation, spec.gap) : fixedWindows(plan, input, relation, spec)
+    }
+    case 'aggregate':
+      return aggregate(plan, compile(plan, relation.input), relation, use === 'output')
+    case 'over':
+      return windowFunction(plan, compile(plan, relation.input), relation)
+    case 'join': {
+      const left = compile(plan, relation.left)
+      const sides = sidesOf(relation, left, compile(plan, relation.right, relation.isAsOf ? 'versions' : 'other'))
+      return relation.isAsOf ? asOfJoin(plan, sides, relation.conditions.length) : join(plan, sides)
+    }
+    case 'union':
+      return unionAll(plan, relation, relation.branches.map(({ input }) => compile(plan, input)))
+  }
+}

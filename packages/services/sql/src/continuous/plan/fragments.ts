@@ -1,0 +1,34 @@
+import type { Condition } from '../../syntax/analysis/relation.ts'
+import { plus } from '../../syntax/window-sql.ts'
+import { STEP_TIMES } from './plan.ts'
+
+export const PREVIOUS_WATERMARK = `(SELECT previous_watermark FROM ${STEP_TIMES})`
+
+/** The watermark for rows that lag behind it by `delay` microseconds. */
+export const watermark = (delay: number): string => `(SELECT ${plus('watermark', -delay)} FROM ${STEP_TIMES})`
+
+export const isBeforeWatermark = (time: string): string => `${time} < ${PREVIOUS_WATERMARK}`
+
+/** A select list needs one item even if nothing reads it. */
+export const list = (items: readonly string[]): string => (items.length > 0 ? items.join(', ') : 'NULL AS __unused')
+
+export const allTrue = (conditions: readonly Condition[]): string =>
+  conditions.length > 0 ? conditions.map(({ sql }) => `(${sql})`).join(' AND ') : 'true'
+
+/** Compares the columns of the tables `a` and `b`. NULL is a key like any other. */
+export const sameValues = (columns: readonly string[]): string =>
+  columns.length > 0 ? columns.map((column) => `a.${column} IS NOT DISTINCT FROM b.${column}`).join(' AND ') : 'true'
+
+/** The rows of `rows` that agree with some row of `others` in `columns`. */
+export const matching = (rows: string, others: string, columns: readonly string[]): string =>
+  `(SELECT a.* FROM ${rows} a SEMI JOIN ${others} b ON ${sameValues(columns)})`
+
+export const notMatching = (rows: string, others: string, columns: readonly string[]): string =>
+  `(SELECT a.* FROM ${rows} a ANTI JOIN ${others} b ON ${sameValues(columns)})`
+
+export const groupBy = (columns: readonly string[]): string => (columns.length > 0 ? ` GROUP BY ${columns.join(', ')}` : '')
+
+export const partitionBy = (columns: readonly string[]): string => (columns.length > 0 ? `PARTITION BY ${columns.join(', ')}` : '')
+
+export const changes = (columns: readonly string[], before: string, after: string): string =>
+  `(SELECT ${[...columns, 'true AS __old'].join(', ')} FROM ${before} UNION ALL SELECT ${[...columns, 'false'].join(', ')} FROM ${after})`

@@ -1,0 +1,49 @@
+import type { Database } from '../../engine/database.ts'
+import { SqlError } from '../../sql-error.ts'
+import { Analyzer } from '../../syntax/analysis/analyzer.ts'
+import { functionKinds } from '../../syntax/analysis/functions.ts'
+import { analyzeQuery } from '../../syntax/analysis/query.ts'
+import { unsupported } from '../../syntax/analysis/relation.ts'
+import { checkSelect } from '../../syntax/check-select.ts'
+import { parseSelect } from '../../syntax/parse.ts'
+import { topicUseOf } from '../../syntax/topics.ts'
+import { mapTableRefs } from '../../syntax/walk.ts'
+import { expandWindows } from '../../syntax/windows.ts'
+import type { TableDefinition } from '../../tables/table.ts'
+import { PlanBuilder } from './builder.ts'
+import { compile } from './compile.ts'
+import { streamOutput, viewOutput } from './output.ts'
+import type { Plan, QueryText } from './plan.ts'
+
+/** Returns the topics that `planQuery` needs definitions for. */
+export async function referencedTopics(db: Database, select: string): Promise<string[]> {
+  const query = await parseSelect(db, select)
+  checkSelect(query)
+  const topics = new Set<string>()
+  mapTableRefs(await expandWindows(db, query), (table, commonTables) => {
+    const use = topicUseOf(table, commonTables)
+    if (use) topics.add(use.topic)
+    return table
+  })
+  return [...topics]
+}
+
+/** Derives the SQL that keeps a query current, or throws an `SqlError` with the reason why none exists. It creates no tables. */
+export async function planQuery(db: Database, query: QueryText, tables: ReadonlyMap<string, TableDefinition>): Promise<Plan> {
+  const tree = await parseSelect(db, query.select)
+  checkSelect(tree)
+  const analyzer = new Analyzer(db, tables, await functionKinds(db))
+  const { relation, columns } = await analyzeQuery(analyzer, tree)
+  const plan = new PlanBuilder(query, analyzer.types)
+  const stage = compile(plan, relation, 'output')
+  const output = query.kind === 'stream' ? streamOutput(plan, stage, columns) : viewOutput(plan, stage, columns, (id) => analyzer.readable(id))
+  if (analyzer.volatile && plan.state.length > 0)
+    throw unsupported(
+      `A query that keeps state cannot use ${analyzer.volatile.name}, because its value changes while the rows stay the same. For the time of a record, use _timestamp.`,
+      analyzer.volatile.position
+    )
+  if (query.retentionMs !== undefined && !plan.usesRetention)
+    throw new SqlError('invalid', 'The option retention only applies to a join of two streams without a time bound. Remove it.')
+  const shape = [...plan.shapes].join(', ') || (stage.isUpdating ? 'filter and projection of a table' : 'filter and projection')
+  return { shape, inputs: plan.inputs.all.map((input) => input.describe()), state: plan.state, step: plan.step, output }
+}

@@ -1,0 +1,77 @@
+import type { Id } from '../../syntax/analysis/relation.ts'
+
+/** The SQL of a stage. Each text can follow FROM, and has at least the columns that were requested. */
+export interface Flow {
+  /**
+   * The rows of this step. In an updating stage they have the column `__old`, which is true for a row that has left the
+   * result. A change is an old row and a new row.
+   */
+  readonly rows: string
+  /** Only in an updating stage: its whole result after this step. */
+  readonly snapshot: string
+}
+
+/** A column that says which window a row belongs to. Durations are in microseconds. */
+export interface WindowColumn {
+  readonly id: Id
+  /** The other bound of the same window. */
+  readonly twin: Id
+  /** What to add to the column to get the end of the window. It is undefined for the start of a session. */
+  readonly toEnd: number | undefined
+  /** Only for sessions: the columns that have separate sessions. */
+  readonly sessionKeys?: readonly Id[]
+  /** Whether all rows of a window arrive in the same step. Any SQL within such a window needs no state. */
+  readonly isClosed: boolean
+  /** Makes the task reject records for closed windows, and returns how far the rows lag behind the watermark. */
+  readonly track: () => number
+}
+
+/** The metadata columns of the record that a row comes from. */
+export interface Origin {
+  readonly timestamp: Id
+  readonly key: Id
+  readonly partition: Id
+  readonly offset: Id
+  /** False after a join, which may reorder the rows. */
+  readonly isInOrder: boolean
+}
+
+/** Returns the condition under which a record with the given time is late. */
+export type LateRule = (time: string) => string
+
+/** One operator of a continuous query. Its rows are either only appended, or also updated and deleted. */
+export interface Stage {
+  readonly isUpdating: boolean
+  /** Whether all its topics are read as tables. */
+  readonly isTable: boolean
+  /** Each entry identifies a row. An updating stage has at least one. */
+  readonly keys: readonly (readonly Id[])[]
+  readonly windows: readonly WindowColumn[]
+  readonly origin: Origin | undefined
+  /**
+   * Makes `time` the event time of the topics that it comes from. Returns how far the times of new rows can be behind
+   * the previous watermark, or undefined if the watermark says nothing about this expression.
+   */
+  readonly trackTime: (time: string, isLate: LateRule | undefined) => number | undefined
+  /** Adds the state and the statements of this stage and its inputs to the plan. It is called once. */
+  readonly emit: (needed: readonly Id[]) => Flow
+}
+
+/** The defaults for a stage whose rows no longer correspond to records. */
+export const derived = { windows: [], origin: undefined, trackTime: () => undefined } as const
+
+export const appended = (rows: string): Flow => ({ rows, snapshot: '' })
+
+/** Applies the same SQL to the changes and to the whole result. */
+export const mapFlow = ({ rows, snapshot }: Flow, select: (from: string) => string): Flow => ({
+  rows: `(${select(rows)})`,
+  snapshot: snapshot && `(${select(snapshot)})`
+})
+
+/** Removes repeated ids, and orders the rest as the query introduced them. */
+export const union = (...lists: readonly (readonly Id[])[]): Id[] =>
+  [...new Set(lists.flat())].sort((a, b) => a.length - b.length || (a < b ? -1 : 1))
+
+export const without = (ids: readonly Id[], removed: readonly Id[]): Id[] => ids.filter((id) => !removed.includes(id))
+
+export const within = (ids: readonly Id[], allowed: readonly Id[]): Id[] => ids.filter((id) => allowed.includes(id))

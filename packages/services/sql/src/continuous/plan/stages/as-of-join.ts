@@ -1,0 +1,62 @@
+import { idsIn } from '../../../syntax/analysis/ids.ts'
+import { unsupported } from '../../../syntax/analysis/relation.ts'
+import type { PlanBuilder } from '../builder.ts'
+import { isBeforeWatermark, matching, partitionBy, PREVIOUS_WATERMARK, watermark } from '../fragments.ts'
+import { appended, type Stage, union } from '../stage.ts'
+import { State } from '../state.ts'
+import { columnsOf, type Sides } from './join-sides.ts'
+import { storeRows, trackTime } from './windows.ts'
+
+/** Holds each left row until the watermark passes it, so that the version that was valid at its time has arrived. */
+export function asOfJoin(plan: PlanBuilder, sides: Sides, conditionCount: number): Stage {
+  const { type, left, right, on, comparisons } = sides
+  if (left.stage.isUpdating || right.stage.isUpdating)
+    throw unsupported('ASOF JOIN needs all versions of a row, but a compacted topic is read as its last values. Write history(topic).')
+  const equalities = comparisons.filter(({ operator }) => operator === '=')
+  const [leftTime, rightTime] = comparisons.find(({ operator }) => operator.startsWith('>'))?.times ?? []
+  const isPlain = equalities.length === conditionCount - 1 && leftTime?.offset === 0 && rightTime?.offset === 0
+  if (!isPlain || (type !== 'INNER' && type !== 'LEFT'))
+    throw unsupported('ASOF JOIN must be an inner or left join on equal keys and one condition between timestamps, such as orders.time >= rates.time.')
+  // A compacted topic changes rarely and is read to its end first, so it does not hold back the watermark.
+  const rightDelay = right.stage.isTable ? 0 : trackTime(right.stage, rightTime.time, isBeforeWatermark)
+  const delay = Math.max(trackTime(left.stage, leftTime.time, isBeforeWatermark), rightDelay)
+  return {
+    isUpdating: false,
+    isTable: false,
+    keys: left.stage.keys,
+    windows: [],
+    origin: left.stage.origin && { ...left.stage.origin, isInOrder: false },
+    trackTime: (time) => (time === leftTime.time ? delay : undefined),
+    emit: (needed) => {
+      const arrival = right.stage.origin ? [right.stage.origin.offset] : []
+      const rightColumns = columnsOf(right, sides, needed, arrival)
+      const leftColumns = columnsOf(left, sides, needed)
+      const keyColumns = union(idsIn(...equalities.map((equality) => equality.right)))
+      const versionKey = union(keyColumns, idsIn(rightTime.time))
+      const { rows } = right.stage.emit(rightColumns)
+      const versions = new State(plan, 'versions', versionKey, rightColumns)
+      // Of two versions with the same time, the later record wins.
+      const order = arrival.length > 0 ? ` ORDER BY ${arrival.join()} DESC` : ''
+      const added = plan.table(`FROM ${rows} WHERE ${rightTime.time} IS NOT NULL QUALIFY row_number() OVER (${partitionBy(versionKey)}${order}) = 1`)
+      versions.write(added)
+
+      const waiting = storeRows(plan, 'waiting_rows', left.stage.emit(leftColumns).rows, leftColumns)
+      const due = waiting.take(`${leftTime.time} < ${watermark(delay)}`)
+      const sameKey = equalities.map((equality) => `${equality.left} = ${equality.right}`).join(' AND ') || 'true'
+      const candidates = `(SELECT r.* FROM ${versions.name} r SEMI JOIN ${due} l ON ${sameKey})`
+      const joined = plan.table(`FROM ${due} l ASOF ${type} JOIN ${candidates} r ON ${on}`)
+
+      // Of the versions before the watermark, only the last one of each key can still match.
+      const isPast = `${rightTime.time} < ${watermark(delay)}`
+      const justPassed = `${isPast} AND ${rightTime.time} + to_microseconds(${delay}) >= ${PREVIOUS_WATERMARK}`
+      const touched = `(FROM ${versions.name} WHERE ${justPassed} UNION ALL BY NAME FROM ${added})`
+      const superseded = plan.table(
+        `FROM ${matching(versions.name, touched, keyColumns)} WHERE ${isPast}
+        QUALIFY row_number() OVER (${partitionBy(keyColumns)} ORDER BY ${rightTime.time} DESC) > 1`
+      )
+      versions.remove(superseded)
+      plan.shapes.add('as-of join')
+      return appended(joined)
+    }
+  }
+}

@@ -1,0 +1,69 @@
+import { mirrored } from '../../../syntax/analysis/conditions.ts'
+import { idsIn, isId, readsOnly } from '../../../syntax/analysis/ids.ts'
+import { type Condition, type Id, idsOf, type JoinOf } from '../../../syntax/analysis/relation.ts'
+import { allTrue } from '../fragments.ts'
+import { type Stage, union, within, without } from '../stage.ts'
+
+export type Comparison = NonNullable<Condition['comparison']>
+
+export interface Side {
+  readonly stage: Stage
+  readonly ids: readonly Id[]
+}
+
+/** A join whose inputs have been compiled. */
+export interface Sides {
+  readonly type: JoinOf['type']
+  readonly left: Side
+  readonly right: Side
+  readonly on: string
+  /** The conditions that compare the sides, each turned so that its left operand reads the left side. */
+  readonly comparisons: readonly Comparison[]
+}
+
+export function sidesOf(join: JoinOf, leftStage: Stage, rightStage: Stage): Sides {
+  const [left, right] = [{ stage: leftStage, ids: idsOf(join.left) }, { stage: rightStage, ids: idsOf(join.right) }]
+  const reads = (sql: string, side: Side): boolean => idsIn(sql).length > 0 && readsOnly(sql, side.ids)
+  const comparisons = join.conditions
+    .flatMap(({ comparison }) => (comparison ? [comparison, turned(comparison)] : []))
+    .filter((comparison) => reads(comparison.left, left) && reads(comparison.right, right))
+  return { type: join.type, left, right, on: allTrue(join.conditions), comparisons }
+}
+
+const turned = ({ operator, left, right, hasSameTypes, times }: Comparison): Comparison => ({
+ hasSameTypes,
+  operator: mirrored[operator],
+  left: right,
+  right: left,
+  ...(times && { times: [times[1], times[0]] })
+})
+
+export const swapped = (sides: Sides): Sides => ({ ...sides, left: sides.right, right: sides.left, comparisons: sides.comparisons.map(turned) })
+
+/** The columns that one side must provide. */
+export const columnsOf = (side: Side, { on }: Sides, ...needed: readonly (readonly Id[])[]): Id[] =>
+  within(union(...needed, idsIn(on)), side.ids.concat(originIds(side.stage)))
+
+const originIds = ({ origin }: Stage): Id[] => (origin ? [origin.timestamp, origin.key, origin.partition, origin.offset] : [])
+
+export const joinSql = ({ type, on }: Sides, left: string, right: string): string => `(FROM ${left} l ${type} JOIN ${right} r ON ${on})`
+
+/** Returns the sets of columns that identify a row of the join, with the shortest first. */
+export function joinKeys(sides: Sides): (readonly Id[])[] {
+  const { type, left, right } = sides
+  if (type === 'SEMI' || type === 'ANTI') return [...left.stage.keys]
+  if (type === 'FULL') return []
+  const equalities = sides.comparisons.filter(({ operator }) => operator === '=')
+  // Columns of one side that the other side determines add nothing to a key. A comparison that converts a key column
+  // does not determine it, because '1' and '01' both equal 1.
+  const determined = (key: 'left' | 'right'): Id[] => equalities.filter((equality) => isId(equality[key]) && equality.hasSameTypes).map((equality) => equality[key])
+  return left.stage.keys
+    .flatMap((a) =>
+      right.stage.keys.flatMap((b) => [
+        union(a, without(b, determined('right'))),
+        ...(type === 'INNER' ? [union(without(a, determined('left')), b)] : []),
+        union(a, b)
+      ])
+    )
+    .sort((a, b) => a.length - b.length)
+}

@@ -1,0 +1,100 @@
+import { readsOnly } from '../../../syntax/analysis/ids.ts'
+import { type Id, unsupported } from '../../../syntax/analysis/relation.ts'
+import type { PlanBuilder } from '../builder.ts'
+import { list, matching } from '../fragments.ts'
+import { appended, derived, type Stage, union, type WindowColumn } from '../stage.ts'
+import { State } from '../state.ts'
+import { intervalJoin } from './interval-join.ts'
+import { columnsOf, joinKeys, joinSql, type Sides, swapped } from './join-sides.ts'
+import { boundsOf, closed, untilClosed } from './windows.ts'
+
+/** Chooses how to keep a join current, by what its sides are. */
+export function join(plan: PlanBuilder, sides: Sides): Stage {
+  const { type, left, right } = sides
+  const windows = sharedWindow(sides)
+  if (windows) return windowJoin(plan, sides, windows)
+  if (type === 'FULL') throw unsupported('A FULL JOIN can only be kept current between windows with the same window_end. Use JOIN or LEFT JOIN.')
+  if (!left.stage.isUpdating && !right.stage.isUpdating) return intervalJoin(plan, sides)
+  if (left.stage.isUpdating && right.stage.isUpdating) return tableJoin(plan, sides)
+  if (!(left.stage.isUpdating ? left : right).stage.isTable)
+    throw unsupported('A stream cannot be joined with a running aggregate of a stream, because each change would alter rows that were already written. Create a view for the aggregate, and join that view to look up its current rows.')
+  if (right.stage.isUpdating) return lookupJoin(plan, sides)
+  if (type === 'INNER') return lookupJoin(plan, swapped(sides))
+  throw unsupported('This join keeps the rows of a table that no record of a stream matches, but a match may still arrive. Put the stream on the left side.')
+}
+
+/** Each record sees the table as it is in that step. A later change of the table does not alter the result. */
+function lookupJoin(plan: PlanBuilder, sides: Sides): Stage {
+  const { left, right } = sides
+  const stream = left.stage
+  return {
+    ...stream,
+    keys: joinKeys(sides),
+    origin: stream.origin && { ...stream.origin, isInOrder: false },
+    trackTime: (time, isLate) => (readsOnly(time, columnsOf(left, sides, left.ids, stream.origin ? [stream.origin.timestamp] : [])) ? stream.trackTime(time, isLate) : undefined),
+    emit: (needed) => {
+      const { snapshot } = right.stage.emit(columnsOf(right, sides, needed))
+      const { rows } = stream.emit(columnsOf(left, sides, needed))
+      plan.shapes.add('join with a table')
+      return appended(joinSql(sides, rows, snapshot))
+    }
+  }
+}
+
+/** Joins the left rows again that have changed, or that match the old or new version of a changed right row. */
+function tableJoin(plan: PlanBuilder, sides: Sides): Stage {
+  const { left, right, on } = sides
+  const keys = joinKeys(sides)
+  const [leftKey = []] = left.stage.keys
+  const [key = []] = keys
+  return {
+    ...derived,
+    isUpdating: true,
+    isTable: left.stage.isTable && right.stage.isTable,
+    keys,
+    emit: (needed) => {
+      const columns = union(needed, leftKey, key)
+      const a = left.stage.emit(columnsOf(left, sides, columns))
+      const b = right.stage.emit(columnsOf(right, sides, columns))
+      const constant: Id[] = key.length === 0 ? [plan.types.add('BOOLEAN')] : []
+      const state = new State(plan, 'joined', [...key, ...constant], columns)
+      const touched = plan.table(
+        `SELECT ${list(leftKey)} FROM ${a.rows} UNION ALL SELECT ${list(leftKey)} FROM ${a.snapshot} l SEMI JOIN ${b.rows} r ON ${on}`
+      )
+      const joined = joinSql(sides, matching(a.snapshot, touched, leftKey), b.snapshot)
+      plan.shapes.add('join of tables')
+      return state.replace(state.read(touched, leftKey), `SELECT ${['*', ...constant.map((id) => `true AS ${id}`)].join(', ')} FROM ${joined}`)
+    }
+  }
+}
+
+/** Returns the window columns that the join equates, if equal values close in the same step. */
+function sharedWindow({ left, right, comparisons }: Sides): [WindowColumn, WindowColumn] | undefined {
+  for (const comparison of comparisons) {
+    const a = left.stage.windows.find(({ id }) => id === comparison.left)
+    const b = right.stage.windows.find(({ id }) => id === comparison.right)
+    if (comparison.operator !== '=' || a?.toEnd === undefined || b?.toEnd === undefined) continue
+    if (a.toEnd + a.track() === b.toEnd + b.track() && !a.sessionKeys === !b.sessionKeys) return [a, b]
+  }
+  return undefined
+}
+
+function windowJoin(plan: PlanBuilder, sides: Sides, [a, b]: [WindowColumn, WindowColumn]): Stage {
+  const left = untilClosed(plan, sides.left.stage, a)
+  const right = untilClosed(plan, sides.right.stage, b)
+  // The bounds of a side that may be padded with NULL no longer identify a window.
+  const windows = [...(sides.type === 'FULL' ? [] : boundsOf(left, a)), ...(sides.type === 'INNER' ? boundsOf(right, b) : [])]
+  return {
+    ...closed(windows),
+    isUpdating: false,
+    isTable: false,
+    keys: joinKeys(sides),
+    origin: undefined,
+    emit: (needed) => {
+      const first = left.emit(columnsOf(sides.left, sides, needed))
+      const second = right.emit(columnsOf(sides.right, sides, needed))
+      plan.shapes.add('join of windows')
+      return appended(joinSql(sides, first.rows, second.rows))
+    }
+  }
+}

@@ -1,0 +1,94 @@
+import { idsIn } from '../../../syntax/analysis/ids.ts'
+import type { AggregateCall, Id } from '../../../syntax/analysis/relation.ts'
+import type { PlanBuilder } from '../builder.ts'
+import { changes, groupBy, list, notMatching, sameValues } from '../fragments.ts'
+import { appended, type Flow, mapFlow, type Stage, union, type WindowColumn } from '../stage.ts'
+import { State } from '../state.ts'
+import { needsDistinctValues, type Part, splitAggregate } from './partials.ts'
+import { hasClosed } from './windows.ts'
+
+export interface Merging {
+  readonly groups: readonly Id[]
+  readonly calls: readonly AggregateCall[]
+  /** A group leaves the state when this window closes. */
+  readonly window: WindowColumn | undefined
+  /** `changes` updates groups at each step. The others append each group once, when it is `new` or has `closed`. */
+  readonly emits: 'changes' | 'new' | 'closed'
+}
+
+/** Aggregates the new rows of a step, and merges the results into the stored ones. */
+export function mergeAggregates(plan: PlanBuilder, input: Stage, merging: Merging): Flow {
+  const { groups, calls, window, emits } = merging
+  const distinct = calls.filter(needsDistinctValues)
+  const flow = input.emit(union(groups, idsIn(...calls.map(({ sql }) => sql))))
+  const rows = distinct.length > 0 ? plan.table(`FROM ${flow.rows}`) : flow.rows
+
+  const sources = [{ rows, calls: calls.filter((call) => !distinct.includes(call)) }]
+  for (const value of new Set(distinct.map(({ operands }) => operands[0]?.sql)))
+    sources.push(unseenValues(plan, rows, merging, distinct.filter(({ operands }) => operands[0]?.sql === value)))
+  const parts: Part[] = []
+  const results: string[] = []
+  const partials = sources.map((source) => {
+    const own = source.calls.flatMap((call) => {
+      const split = splitAggregate(plan.types, call)
+      results.push(`${split.result} AS ${call.id}`)
+      return split.parts
+    })
+    parts.push(...own)
+    // Without groups, the count makes this an aggregate, which has one row even in a step without records.
+    const items = [...groups, ...own.map(({ id, partial }) => `${partial} AS ${id}`), 'count(*) AS __count']
+    return `SELECT ${items.join(', ')} FROM ${source.rows}${groupBy(groups)}`
+  })
+
+  const key = keyOf(plan, groups)
+  const state = new State(plan, 'groups', key.ids, parts.map(({ id }) => id))
+  const fresh = plan.table(partials.join(' UNION ALL BY NAME '))
+  const before = state.read(fresh, groups)
+  const after = plan.table(
+    `SELECT ${list([...key.items, ...parts.map(({ id, merge }) => `${merge} AS ${id}`)])}
+    FROM (FROM ${before} UNION ALL BY NAME FROM ${fresh})${parts.length > 0 ? groupBy(groups) : ' GROUP BY ALL'}`
+  )
+  const added = notMatching(after, before, groups)
+  if (parts.length > 0) state.write(after)
+  else state.insert(added)
+
+  const finish = (from: string): string => `SELECT ${['*', ...results].join(', ')} FROM ${from}`
+  if (window && emits === 'closed') return mapFlow(appended(state.take(hasClosed(window))), finish)
+  if (window) state.delete(hasClosed(window))
+  if (emits === 'new') return appended(added)
+  return mapFlow({ rows: changes(state.columns, before, after), snapshot: state.name }, finish)
+}
+
+/** A state table needs a key column, so the only group of a query without GROUP BY gets a constant one. */
+export function keyOf(plan: PlanBuilder, groups: readonly Id[]): { ids: readonly Id[]; items: readonly string[] } {
+  if (groups.length > 0) return { ids: groups, items: groups }
+  const id = plan.types.add('BOOLEAN')
+  return { ids: [id], items: [`true AS ${id}`] }
+}
+
+/**
+ * Stores the values that DISTINCT aggregates of one expression have seen, with a flag for each FILTER. Returns the
+ * values that are new in this step, and the aggregates rewritten to read them.
+ */
+function unseenValues(plan: PlanBuilder, rows: string, { groups, window }: Merging, calls: readonly AggregateCall[]): { rows: string; calls: AggregateCall[] } {
+  const { sql, type } = calls[0]?.operands[0] ?? { sql: '', type: '' }
+  const value = plan.types.add(type)
+  const flags = [...new Set(calls.map(({ filter }) => filter))].map((filter) => ({ filter, id: plan.types.add('BOOLEAN') }))
+  const key = [...groups, value]
+  const state = new State(plan, 'distinct', key, flags.map(({ id }) => id))
+  const seen = flags.map(({ id, filter = 'true' }) => `count(*) FILTER (${filter}) > 0 AS ${id}`)
+  const merged = flags.map(({ id }) => `a.${id} OR b.${id} IS TRUE AS ${id}, a.${id} AND b.${id} IS NOT TRUE AS new${id}`)
+  // As in SQL, the value is not computed for a row that no FILTER accepts.
+  const accepted = flags.map(({ filter = 'true' }) => `(${filter})`).join(' OR ')
+  const unseen = plan.table(
+    `SELECT ${[...key.map((id) => `a.${id}`), ...merged].join(', ')}
+    FROM (SELECT ${[...key, ...seen].join(', ')} FROM (SELECT *, ${sql} AS ${value} FROM ${rows} WHERE ${accepted})
+      WHERE ${value} IS NOT NULL${groupBy(key)}) a
+    LEFT JOIN ${state.name} b ON ${sameValues(key)} WHERE ${flags.map(({ id }) => `new${id}`).join(' OR ')}`
+  )
+  if (flags.length > 1) state.write(unseen)
+  else state.insert(unseen)
+  if (window) state.delete(hasClosed(window))
+  const flagOf = (call: AggregateCall): string => `new${flags.find(({ filter }) => filter === call.filter)?.id}`
+  return { rows: unseen, calls: calls.map((call) => ({ ...call, operands: [{ sql: value, type }], filter: flagOf(call) })) }
+}

@@ -1,0 +1,81 @@
+import type { ColumnTypes } from '../../../syntax/analysis/ids.ts'
+import type { AggregateCall, Id } from '../../../syntax/analysis/relation.ts'
+
+/** A stored value from which an aggregate can be continued. */
+export interface Part {
+  readonly id: Id
+  /** Aggregates the new rows of a group. */
+  readonly partial: string
+  /** Aggregates the stored value and the new one. */
+  readonly merge: string
+}
+
+export interface Mergeable {
+  readonly parts: readonly Part[]
+  /** Computes the result from the parts. */
+  readonly result: string
+}
+
+const summed = new Set(['count', 'count_star', 'count_if', 'countif', 'sum'])
+const selfMerging = new Set('min max bool_and bool_or bit_and bit_or bit_xor any_value product fsum kahan_sum sumkahan'.split(' '))
+const extremes = new Map([
+  ...['arg_max', 'argmax', 'max_by', 'arg_max_null'].map((name) => [name, 'max'] as const),
+  ...['arg_min', 'argmin', 'min_by', 'arg_min_null'].map((name) => [name, 'min'] as const)
+])
+const spreads = new Set(['var_pop', 'var_samp', 'variance', 'stddev', 'stddev_pop', 'stddev_samp'])
+
+export const MERGEABLE_NAMES = 'count, sum, min, max, avg, stddev, variance, arg_min, arg_max, any_value, bool_and and bool_or'
+
+const isNumber = (type = ''): boolean => /^(?:U?(?:TINY|SMALL|BIG|HUGE)INT|U?INTEGER|FLOAT|DOUBLE|DECIMAL\([\d, ]+\))$/.test(type)
+
+/** DISTINCT does not change the smallest or largest value. */
+export const needsDistinctValues = ({ name, isDistinct }: AggregateCall): boolean => isDistinct && name !== 'min' && name !== 'max'
+
+export function isMergeable(call: AggregateCall): boolean {
+  const { name, operands } = call
+  if (call.isOrdered) return false
+  if (extremes.has(name)) return operands.length === 2 && !call.isDistinct
+  if (operands.length > 1 || (needsDistinctValues(call) && operands.length === 0)) return false
+  if (name === 'avg' || name === 'mean' || spreads.has(name)) return isNumber(operands[0]?.type)
+  return summed.has(name) || selfMerging.has(name)
+}
+
+/** Splits an aggregate for which `isMergeable` holds. The caller removes repeated values for DISTINCT. */
+export function splitAggregate(types: ColumnTypes, { id, name, operands, filter }: AggregateCall): Mergeable {
+  const [value = '', order = ''] = operands.map(({ sql }) => sql)
+  const over = (call: string, extra?: string): string => {
+    const conditions = [filter, extra].filter((condition) => condition !== undefined)
+    return conditions.length > 0 ? `${call} FILTER (${conditions.map((sql) => `(${sql})`).join(' AND ')})` : call
+  }
+  const part = (type: string, partial: string, merge: (own: Id) => string): Part => {
+    const own = types.add(type)
+    return { id: own, partial, merge: `CAST(${merge(own)} AS ${type})` }
+  }
+  const sum = (own: Id): string => `sum(${own})`
+  const extreme = extremes.get(name)
+  if (extreme) {
+    // Except in the variants that end in _null, a row whose value is NULL does not compete.
+    const competes = name.endsWith('_null') ? undefined : `(${value}) IS NOT NULL`
+    const best = part(operands[1]?.type ?? '', over(`${extreme}(${order})`, competes), (own) => `${extreme}(${own})`)
+    const chosen = part(types.of(id), over(`${name}(${value}, ${order})`), (own) => `${name}(${own}, ${best.id})`)
+    return { parts: [chosen, best], result: chosen.id }
+  }
+  if (summed.has(name) || selfMerging.has(name)) {
+    const only = part(types.of(id), over(`${name}(${value})`), summed.has(name) ? sum : (own) => `${name}(${own})`)
+    return { parts: [only], result: name === 'count' || name === 'count_star' ? `coalesce(${only.id}, 0)` : only.id }
+  }
+  const count = part('BIGINT', over(`count(${value})`), sum)
+  if (!spreads.has(name)) {
+    const type = operands[0]?.type ?? ''
+    const exact = type.startsWith('DECIMAL') ? type.replace(/\(\d+/, '(38') : 'HUGEINT'
+    const total = part(type === 'FLOAT' || type === 'DOUBLE' ? 'DOUBLE' : exact, over(`sum(${value})`), sum)
+    return { parts: [total, count], result: `(${total.id}::DOUBLE / nullif(${count.id}, 0))` }
+  }
+  // This is Chan's formula for merging two variances. A sum of squares would lose the digits of a small spread.
+  const n = count.id
+  const mean = part('DOUBLE', over(`avg(${value})`), (own) => `sum(${own} * ${n}) / nullif(sum(${n}), 0)`)
+  const between = `pow(max(${mean.id}) - min(${mean.id}), 2) * product(${n}) FILTER (${n} > 0) / nullif(sum(${n}), 0)`
+  const squares = part('DOUBLE', `${over(`var_pop(${value})`)} * ${count.partial}`, (own) => `sum(${own}) + ${between}`)
+  const variance = `(${squares.id} / nullif(greatest(${n} - ${name.endsWith('_pop') ? 0 : 1}, 0), 0))`
+  return { parts: [count, mean, squares], result: name.startsWith('stddev') ? `sqrt(${variance})` : variance }
+}

@@ -1,0 +1,79 @@
+import { idsIn, isId, substitute } from '../../../syntax/analysis/ids.ts'
+import { type Computed, type Condition, type Id, type Union, unsupported } from '../../../syntax/analysis/relation.ts'
+import type { PlanBuilder } from '../builder.ts'
+import { list } from '../fragments.ts'
+import { appended, mapFlow, type Stage, union, without } from '../stage.ts'
+
+export function filter(plan: PlanBuilder, input: Stage, { sql, comparison }: Condition): Stage {
+  // After `rank = 1`, the rank is not needed to identify a row.
+  const fixed = comparison?.operator === '=' && isId(comparison.left) && plan.types.of(comparison.left) === 'BIGINT' && /^\d+$/.test(comparison.right) ? [comparison.left] : []
+  return {
+    ...input,
+    keys: [...input.keys, ...input.keys.filter((key) => key.some((id) => fixed.includes(id))).map((key) => without(key, fixed))],
+    emit: (needed) => mapFlow(input.emit(union(needed, idsIn(sql))), (from) => `FROM ${from} WHERE ${sql}`)
+  }
+}
+
+export function extend(input: Stage, items: readonly Computed[]): Stage {
+  const unnested = items.filter(({ unnests }) => unnests).flatMap(({ ids }) => ids)
+  if (unnested.length > 0 && input.isUpdating)
+    throw unsupported('A continuous query cannot unnest a table or an aggregate, because the resulting rows have no key. Unnest a stream, such as history(topic).')
+  return {
+    ...withColumns(input, items),
+    keys: unnested.length > 0 ? [] : input.keys,
+    trackTime: (time, isLate) => {
+      if (idsIn(time).some((id) => unnested.includes(id))) return undefined
+      return input.trackTime(substitute(time, (id) => items.find(({ ids }) => ids.includes(id))?.sql), isLate)
+    }
+  }
+}
+
+/** Computes the items that a later stage reads, and those that multiply rows. */
+export function withColumns(input: Stage, items: readonly Computed[]): Stage {
+  return {
+    ...input,
+    emit: (needed) => {
+      const used = items.filter(({ ids, unnests }) => unnests || ids.some((id) => needed.includes(id)))
+      const added = used.flatMap(({ ids }) => ids)
+      const flow = input.emit(union(without(needed, added), idsIn(...used.map(({ sql }) => sql))))
+      if (used.length === 0) return flow
+      // The names are given by position, because `unnest` of a struct ignores an alias.
+      return mapFlow(flow, (from) => `FROM (SELECT ${used.map(({ sql }) => sql).join(', ')}, * FROM ${from}) t(${added.join(', ')})`)
+    }
+  }
+}
+
+export function unionAll(plan: PlanBuilder, { ids, branches }: Union, inputs: readonly Stage[]): Stage {
+  if (inputs.some(({ isUpdating }) => isUpdating))
+    throw unsupported('UNION can only combine streams, but one side is a table or an aggregate. Write both sides to topics, and combine those with history(topic).')
+  const origin = {
+    timestamp: plan.types.add('TIMESTAMP'),
+    key: plan.types.add('VARCHAR'),
+    partition: plan.types.add('INTEGER'),
+    offset: plan.types.add('BIGINT')
+  }
+  const sides = inputs.map((input, index) => {
+    const values = new Map<Id, string | undefined>(ids.map((id, column) => [id, branches[index]?.values[column]]))
+    for (const name of ['timestamp', 'key', 'partition', 'offset'] as const) values.set(origin[name], input.origin?.[name])
+    return { input, valueOf: (id: Id) => values.get(id) ?? `NULL::${plan.types.of(id)}` }
+  })
+  return {
+    isUpdating: false,
+    isTable: false,
+    keys: [],
+    windows: [],
+    origin: { ...origin, isInOrder: inputs.every((input) => input.origin?.isInOrder !== false) },
+    trackTime: (time, isLate) => {
+      const delays = sides.map(({ input, valueOf }) => input.trackTime(substitute(time, valueOf), isLate))
+      return delays.every((delay) => delay !== undefined) ? Math.max(...delays) : undefined
+    },
+    emit: (needed) => {
+      const selects = sides.map(({ input, valueOf }) => {
+        const { rows } = input.emit(idsIn(...needed.map(valueOf)))
+        return `SELECT ${list(needed.map((id) => `${valueOf(id)} AS ${id}`))} FROM ${rows}`
+      })
+      plan.shapes.add('union')
+      return appended(`(${selects.join(' UNION ALL ')})`)
+    }
+  }
+}

@@ -1,0 +1,85 @@
+import { idsIn } from '../../../syntax/analysis/ids.ts'
+import { type Id, type Over, unsupported } from '../../../syntax/analysis/relation.ts'
+import type { PlanBuilder } from '../builder.ts'
+import { matching, notMatching, partitionBy } from '../fragments.ts'
+import { appended, derived, mapFlow, type Stage, union, without } from '../stage.ts'
+import { State } from '../state.ts'
+import { boundsOf, closed, keysWithOneBound, untilClosed, windowAmong } from './windows.ts'
+
+export function windowFunction(plan: PlanBuilder, input: Stage, over: Over): Stage {
+  const { id, name, partition, limit } = over
+  const partitionKeys = name === 'row_number' ? keysWithOneBound(input, partition) : []
+  const keys = [...(limit === 1 ? partitionKeys : []), ...partitionKeys.map((key) => [...key, id]), ...input.keys]
+  const window = windowAmong(input, partition)
+  if (window) {
+    const source = untilClosed(plan, input, window)
+    return {
+      ...source,
+      ...closed(boundsOf(source, window)),
+      keys,
+      origin: source.origin && { ...source.origin, isInOrder: false },
+      emit: (needed) => {
+        const flow = source.emit(union(without(needed, [id]), idsIn(over.sql)))
+        plan.shapes.add('window function')
+        return mapFlow(flow, (from) => `SELECT *, ${over.sql} AS ${id} FROM ${from}`)
+      }
+    }
+  }
+  if (name !== 'row_number' || limit === undefined) {
+    const reason =
+      name === 'row_number'
+        ? 'row_number() would number all rows of a stream. Keep only the first ones, as in QUALIFY row_number() OVER (…) <= 10, and use no other window function in that SELECT.'
+        : `A continuous query can compute ${name}() OVER (…) only within a window: add the window_end of tumble, hop or session to PARTITION BY. Without a window, only row_number() with a limit works.`
+    throw unsupported(reason, over.position)
+  }
+  if (!input.isUpdating && limit === 1 && over.orders.length === 0 && partition.length > 0)
+    return { ...firstArrivals(plan, input, over), keys }
+  return { ...topRows(plan, input, over, limit), keys }
+}
+
+/** Without an order, the first row of a key is never replaced. So the result is a stream, and only keys are stored. */
+function firstArrivals(plan: PlanBuilder, input: Stage, { id, partition }: Over): Stage {
+  return {
+    ...input,
+    windows: [],
+    origin: input.origin && { ...input.origin, isInOrder: false },
+    emit: (needed) => {
+      const arrival = input.origin ? [input.origin.timestamp, input.origin.offset] : []
+      const { rows } = input.emit(union(without(needed, [id]), partition, arrival))
+      const state = new State(plan, 'seen', partition, [])
+      const order = arrival.length > 0 ? ` ORDER BY ${arrival.join(', ')}` : ''
+      const first = plan.table(
+        `SELECT *, row_number() OVER (${partitionBy(partition)}${order}) AS ${id} FROM ${notMatching(rows, state.name, partition)} QUALIFY ${id} = 1`
+      )
+      state.insert(first)
+      plan.shapes.add('first per key')
+      return appended(first)
+    }
+  }
+}
+
+/** Stores the top rows of each partition, and ranks the partitions again that a step touches. */
+function topRows(plan: PlanBuilder, input: Stage, { id, partition, orders }: Over, limit: number): Stage {
+  // Timestamps often tie. Then the later record should win if the order is descending, and otherwise the earlier one.
+  const direction = orders[0]?.isDescending ? 'DESC' : 'ASC'
+  const tieBreakers: readonly Id[] = input.origin ? [input.origin.offset] : (input.keys[0] ?? [])
+  const order = [...orders.map(({ sql }) => sql), ...tieBreakers.map((column) => `${column} ${direction}`)]
+  return {
+    ...derived,
+    isUpdating: true,
+    isTable: input.isTable,
+    keys: [],
+    emit: (needed) => {
+      const columns = union(without(needed, [id]), partition, idsIn(...order))
+      const flow = input.emit(columns)
+      const state = new State(plan, 'top', [...partition, id], columns)
+      const rows = input.isUpdating ? flow.rows : plan.table(`FROM ${flow.rows}`)
+      const before = state.read(rows, partition)
+      // In a stream, a row that has left the top can never return, so the stored rows are the only old candidates.
+      const candidates = input.isUpdating ? matching(flow.snapshot, rows, partition) : `(FROM ${before} UNION ALL BY NAME FROM ${rows})`
+      const rank = `row_number() OVER (${partitionBy(partition)}${order.length > 0 ? ` ORDER BY ${order.join(', ')}` : ''})`
+      plan.shapes.add(`top ${limit}`)
+      return state.replace(before, `FROM (SELECT ${[...columns, `${rank} AS ${id}`].join(', ')} FROM ${candidates}) WHERE ${id} <= ${limit}`)
+    }
+  }
+}

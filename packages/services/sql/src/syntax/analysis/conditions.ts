@@ -1,0 +1,111 @@
+import type { Expression } from '../tree.ts'
+import { conjunctsOf } from '../walk.ts'
+import { microsOf } from '../windows.ts'
+import type { Analyzer } from './analyzer.ts'
+import { idsIn, readsOnly } from './ids.ts'
+import { type Condition, idsOf, type JoinOf, type Relation, type ShiftedTime } from './relation.ts'
+import { printScalar } from './resolve.ts'
+
+type Operator = NonNullable<Condition['comparison']>['operator']
+
+const operators: Readonly<Record<string, Operator>> = {
+  COMPARE_EQUAL: '=',
+  COMPARE_LESSTHAN: '<',
+  COMPARE_LESSTHANOREQUALTO: '<=',
+  COMPARE_GREATERTHAN: '>',
+  COMPARE_GREATERTHANOREQUALTO: '>='
+}
+
+export const mirrored = { '=': '=', '<': '>', '<=': '>=', '>': '<', '>=': '<=' } as const
+
+export const compare = (type: string, left: Expression, right: Expression): Expression => ({ class: 'COMPARISON', type, alias: '', left, right })
+
+/** Splits a resolved condition into its parts. */
+export async function conditionsOf(analyzer: Analyzer, condition: Expression | null, clause: string): Promise<Condition[]> {
+  const conditions: Condition[] = []
+  for (const written of conjunctsOf(condition)) {
+    const whole = await printScalar(analyzer, written, clause)
+    await analyzer.typeOf(whole, written.query_location)
+    // Splitting evaluates the operand twice.
+    const parts =
+      written.class === 'BETWEEN' && !analyzer.volatile
+        ? [compare('COMPARE_GREATERTHANOREQUALTO', written.input, written.lower), compare('COMPARE_LESSTHANOREQUALTO', written.input, written.upper)]
+        : [written]
+    for (const part of parts) conditions.push(await conditionOf(analyzer, part))
+  }
+  return conditions
+}
+
+async function conditionOf(analyzer: Analyzer, part: Expression): Promise<Condition> {
+  const sql = await analyzer.print(part)
+  const operator = operators[part.type]
+  if (part.class !== 'COMPARISON' || !operator) return { sql }
+  const operands = { left: await analyzer.print(part.left), right: await analyzer.print(part.right) }
+  const hasSameTypes = (await analyzer.typeOf(operands.left)) === (await analyzer.typeOf(operands.right))
+  const comparison = { operator, ...operands, hasSameTypes }
+  if (idsIn(sql).length < 2) return { sql, comparison }
+  const left = await shiftedTime(analyzer, part.left)
+  const right = left && (await shiftedTime(analyzer, part.right))
+  return { sql, comparison: left && right ? { ...comparison, times: [left, right] } : comparison }
+}
+
+async function shiftedTime(analyzer: Analyzer, expression: Expression): Promise<ShiftedTime | undefined> {
+  const sql = await analyzer.print(expression)
+  const type = await analyzer.typeOf(sql)
+  if (!type.startsWith('TIMESTAMP') && type !== 'DATE') return undefined
+  if (expression.class === 'FUNCTION' && ['+', '-'].includes(expression.function_name)) {
+    const operands = expression.arguments.map((operand) => operand.expression)
+    const sign = expression.function_name === '+' ? 1 : -1
+    for (const [base, interval] of sign > 0 ? [operands, operands.toReversed()] : [operands]) {
+      const micros = interval && (await microsOf(analyzer.db, interval))
+      const inner = base && micros !== undefined ? await shiftedTime(analyzer, base) : undefined
+      if (inner && micros !== undefined) return { time: inner.time, offset: inner.offset + sign * micros }
+    }
+  }
+  return { time: asTimestamp(sql, type), offset: 0 }
+}
+
+export const asTimestamp = (sql: string, type: string): string => (type === 'TIMESTAMP' ? sql : `CAST(${sql} AS TIMESTAMP)`)
+
+/** Filters a relation. Conditions move into joins, which find their bounds there and then keep fewer rows. */
+export function filtered(analyzer: Analyzer, relation: Relation, conditions: readonly Condition[]): Relation {
+  return conditions.reduce<Relation>(
+    (input, condition) => (analyzer.volatile ? { kind: 'filter', input, condition } : withFilter(input, condition)),
+    relation
+  )
+}
+
+const withFilter = (input: Relation, condition: Condition): Relation =>
+  pushDown(input, condition) ?? { kind: 'filter', input, condition }
+
+/** Returns undefined if nothing below has a use for the condition. */
+function pushDown(relation: Relation, condition: Condition): Relation | undefined {
+  if (relation.kind === 'join') {
+    if (relation.type !== 'FULL' && readsOnly(condition.sql, idsOf(relation.left)))
+      return { ...relation, left: withFilter(relation.left, condition) }
+    return relation.type === 'INNER' && !relation.isAsOf ? withJoinCondition(relation, condition) : undefined
+  }
+  if (relation.kind === 'over') {
+    const limit = Math.min(upperBound(condition, relation.id), relation.limit ?? Infinity)
+    return Number.isFinite(limit) ? { kind: 'filter', input: { ...relation, limit }, condition } : undefined
+  }
+  if (relation.kind !== 'filter' && relation.kind !== 'extend') return undefined
+  const input = readsOnly(condition.sql, idsOf(relation.input)) ? pushDown(relation.input, condition) : undefined
+  return input && { ...relation, input }
+}
+
+export function withJoinCondition(join: JoinOf, condition: Condition): JoinOf {
+  if (join.type !== 'FULL' && !join.isAsOf) {
+    if (readsOnly(condition.sql, idsOf(join.right))) return { ...join, right: withFilter(join.right, condition) }
+    if (join.type === 'INNER' && readsOnly(condition.sql, idsOf(join.left)))
+      return { ...join, left: withFilter(join.left, condition) }
+  }
+  return { ...join, conditions: [...join.conditions, condition] }
+}
+
+function upperBound({ comparison }: Condition, id: string): number {
+  if (!comparison || (comparison.left !== id && comparison.right !== id)) return Infinity
+  const [operator, bound] = comparison.left === id ? [comparison.operator, comparison.right] : [mirrored[comparison.operator], comparison.left]
+  if (!/^\d+$/.test(bound) || operator.startsWith('>')) return Infinity
+  return Number(bound) - (operator === '<' ? 1 : 0)
+}

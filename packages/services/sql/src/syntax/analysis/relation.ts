@@ -1,0 +1,158 @@
+import { SqlError } from '../../sql-error.ts'
+import type { TableDefinition } from '../../tables/table.ts'
+import type { WindowSpec } from '../window-sql.ts'
+
+// A query as relational operators, with every name resolved. Expressions are SQL text over column ids, so that code
+// which reads this needs no syntax trees, and no name that a user chooses can collide with a generated one.
+
+/** The name of a column that is unique within a query, such as `__c12`. */
+export type Id = string
+
+export interface NamedColumn {
+  readonly name: string
+  readonly id: Id
+}
+
+/** `time + offset`, with the offset in microseconds. */
+export interface ShiftedTime {
+  readonly time: string
+  readonly offset: number
+}
+
+/** One of the conditions that AND connects. */
+export interface Condition {
+  readonly sql: string
+  readonly comparison?: {
+    readonly operator: '=' | '<' | '<=' | '>' | '>='
+    readonly left: string
+    readonly right: string
+    readonly hasSameTypes: boolean
+    /** Set if both sides are timestamps. */
+    readonly times?: readonly [ShiftedTime, ShiftedTime]
+  }
+}
+
+export interface Scan {
+  readonly kind: 'scan'
+  readonly table: TableDefinition
+  /** Whether the rows are the last value of each key, rather than all records. */
+  readonly isLatest: boolean
+  readonly columns: readonly NamedColumn[]
+}
+
+export interface Filter {
+  readonly kind: 'filter'
+  readonly input: Relation
+  readonly condition: Condition
+}
+
+export interface Computed {
+  /** Only `unnest` of a struct yields several columns. */
+  readonly ids: readonly Id[]
+  readonly sql: string
+  readonly unnests?: boolean
+}
+
+/** Adds columns, and keeps those of its input. */
+export interface Extend {
+  readonly kind: 'extend'
+  readonly input: Relation
+  readonly items: readonly Computed[]
+}
+
+export interface Windows {
+  readonly kind: 'windows'
+  readonly input: Relation
+  readonly spec: WindowSpec
+  readonly time: Id
+  readonly keys: readonly Id[]
+  readonly start: Id
+  readonly end: Id
+}
+
+export interface AggregateCall {
+  readonly id: Id
+  readonly sql: string
+  readonly name: string
+  readonly operands: readonly { readonly sql: string; readonly type: string }[]
+  readonly filter: string | undefined
+  readonly isDistinct: boolean
+  readonly isOrdered: boolean
+  readonly position: number | undefined
+}
+
+export interface Aggregate {
+  readonly kind: 'aggregate'
+  readonly input: Relation
+  readonly groups: readonly Id[]
+  readonly calls: readonly AggregateCall[]
+}
+
+/** Adds the column of one window function, such as `row_number() OVER (…)`. */
+export interface Over {
+  readonly kind: 'over'
+  readonly input: Relation
+  readonly id: Id
+  readonly sql: string
+  readonly name: string
+  readonly partition: readonly Id[]
+  /** Such as `__c1 DESC NULLS LAST`. */
+  readonly orders: readonly { readonly sql: string; readonly isDescending: boolean }[]
+  /** The highest value of the column that a later filter lets through. */
+  readonly limit?: number
+  readonly position: number | undefined
+}
+
+export interface JoinOf {
+  readonly kind: 'join'
+  /** A RIGHT JOIN is a LEFT JOIN with its sides swapped. */
+  readonly type: 'INNER' | 'LEFT' | 'FULL' | 'SEMI' | 'ANTI'
+  readonly isAsOf: boolean
+  readonly left: Relation
+  readonly right: Relation
+  readonly conditions: readonly Condition[]
+}
+
+export interface Union {
+  readonly kind: 'union'
+  readonly ids: readonly Id[]
+  /** Each branch has one expression for each of `ids`. */
+  readonly branches: readonly { readonly input: Relation; readonly values: readonly string[] }[]
+}
+
+export type Relation = Scan | Filter | Extend | Windows | Aggregate | Over | JoinOf | Union
+
+/** A relation, and the columns that the query selects from it. */
+export interface Selection {
+  readonly relation: Relation
+  readonly columns: readonly NamedColumn[]
+}
+
+export function idsOf(relation: Relation): Id[] {
+  switch (relation.kind) {
+    case 'scan':
+      return relation.columns.map(({ id }) => id)
+    case 'filter':
+      return idsOf(relation.input)
+    case 'extend':
+      return [...idsOf(relation.input), ...relation.items.flatMap(({ ids }) => ids)]
+    case 'windows':
+      return [...idsOf(relation.input), relation.start, relation.end]
+    case 'aggregate':
+      return [...relation.groups, ...relation.calls.map(({ id }) => id)]
+    case 'over':
+      return [...idsOf(relation.input), relation.id]
+    case 'join':
+      return [...idsOf(relation.left), ...idsOf(relation.right)]
+    case 'union':
+      return [...relation.ids]
+  }
+}
+
+/** The error for a valid SELECT whose result Gregor cannot keep current. */
+export const unsupported = (reason: string, position?: number): SqlError =>
+  new SqlError(
+    'unsupported',
+    `${reason} For queries that Gregor cannot keep current, use Flink: see docs/develop/flink.md.`,
+    position
+  )
