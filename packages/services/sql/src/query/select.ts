@@ -9,6 +9,7 @@ import { engineFailureOf, explainFailure } from '../syntax/engine-errors.ts'
 import { parseSelect, sqlOf } from '../syntax/parse.ts'
 import { inspectionOf, replaceTopics } from '../syntax/topic-refs.ts'
 import type { Query } from '../syntax/tree.ts'
+import { expandWindows } from '../syntax/windows.ts'
 import { ask } from '../tables/calls.ts'
 import { metadataColumns } from '../tables/table.ts'
 import type { QueryEngine } from './engine.ts'
@@ -48,7 +49,7 @@ export async function runSelect(options: SelectOptions, text: string): Promise<v
   const { query, refs } = replaceTopics(original, metadata)
   const views = await describeTopics(context, refs)
   await createViews(db, views, metadata)
-  const select = await sqlOf(db, query)
+  const select = await sqlOf(db, await expandWindows(db, query))
   const run = { ...options, original, views }
   if (inspection === undefined) return streamRows(run, select)
   const described = await explained(run, select, () => db.rows<[string, string]>(select))

@@ -26,7 +26,7 @@ export interface WindowedTable {
   readonly alias: string
 }
 
-export const isWindowed = (table: TableRef): table is TableFunction =>
+export const isWindowed = (table: TableRef): boolean =>
   table.type === 'TABLE_FUNCTION' && usages.has(table.function.function_name.toLowerCase())
 
 /** Checks a call of `tumble`, `hop` or `session`, and computes its durations. */
@@ -69,25 +69,26 @@ export async function microsOf(db: Database, interval: Expression): Promise<numb
 
 /**
  * Replaces each call of `tumble`, `hop` and `session` with a subquery that has `SELECT *` of its table, followed by
- * `window_start` and `window_end`. Rows without a time are in no window. `keep` names columns that `*` leaves out, and
- * that the subquery over a topic selects as well.
+ * `window_start` and `window_end`. Rows without a time are in no window.
  */
-export async function expandWindows(db: Database, query: Query, keep: readonly string[] = []): Promise<Query> {
+export async function expandWindows(db: Database, query: Query): Promise<Query> {
   // The innermost call comes last, and a replacement may reveal a call that was an argument.
   const call = tableRefsIn(query).findLast(isWindowed)
-  if (!call) return query
+  if (call?.type !== 'TABLE_FUNCTION') return query
   const windowed = await readWindow(db, call)
-  const expanded = { ...subqueryRef(await windowQuery(db, windowed, keep), windowed.alias), sample: call.sample }
+  const expanded = { ...subqueryRef(await windowQuery(db, windowed), windowed.alias), sample: call.sample }
   const text = JSON.stringify(call)
-  const replaced = mapTableRefs(query, (table) => (isWindowed(table) && JSON.stringify(table) === text ? expanded : table))
-  return expandWindows(db, replaced, keep)
+  const replaced = mapTableRefs(query, (table) =>
+    isWindowed(table) && JSON.stringify(table) === text ? expanded : table
+  )
+  return expandWindows(db, replaced)
 }
 
-async function windowQuery(db: Database, window: WindowedTable, keep: readonly string[]): Promise<Query> {
+async function windowQuery(db: Database, window: WindowedTable): Promise<Query> {
   const { table, time, keys, spec } = window
   const keyNames = keys.map((_, index) => `__window_key_${index}`)
   const added = ['__window_time', ...keyNames]
-  const items = ['*', ...(table.type === 'SUBQUERY' ? [] : keep), 'CAST(__argument_0 AS TIMESTAMP) AS __window_time']
+  const items = ['*', 'CAST(__argument_0 AS TIMESTAMP) AS __window_time']
   items.push(...keyNames.map((name, index) => `__argument_${index + 1} AS ${name}`))
   const rows = `(FROM (SELECT ${items.join(', ')} FROM __table) WHERE isfinite(__window_time))`
   const windows =

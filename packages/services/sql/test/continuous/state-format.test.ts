@@ -61,7 +61,7 @@ describe('the record key of a view', () => {
       key: columns.map(({ name }) => name),
       select: `SELECT *, false AS __deleted FROM (${values})`
     }
-    const plan = { shape: '', inputs: [], state: [], setup: [], step: [], output }
+    const plan = { shape: '', inputs: [], state: [], step: [], output }
     const keys: string[] = []
     ;(await PackedRows.read(database, recordsSelect(plan, 'view'))).forEach(({ key }) => keys.push(textOf(key!)))
     expect(keys).toEqual(expected)

@@ -52,15 +52,14 @@ export class Stepper {
   }
 
   async createTables(): Promise<void> {
-    const { state, setup } = this.#options.plan
+    const { state } = this.#options.plan
     const statements = [
       setTimes(-Infinity, -Infinity),
       ...this.#inputs.map(({ reset }) => reset),
       ...state.flatMap((table) => [
         emptyTable(table.name, table.columns),
         emptyTable(table.changedKeys, keyColumnsOf(table))
-      ]),
-      ...setup
+      ])
     ]
     await this.#database.run(statements.join(';\n'))
   }

@@ -153,6 +153,6 @@ export function idsOf(relation: Relation): Id[] {
 export const unsupported = (reason: string, position?: number): SqlError =>
   new SqlError(
     'unsupported',
-    `${reason} For queries that Gregor cannot keep current, use Flink: see docs/develop/flink.md.`,
+    `${reason} To run the query on Apache Flink, see gregor sql flink --help.`,
     position
   )

@@ -1,0 +1,108 @@
+import { type Plan, type PlanInput, type QueryText, STEP_TIMES } from '../../src/continuous/plan/plan.ts'
+import type { Column, Database } from '../../src/engine/database.ts'
+import { quoteName } from '../../src/engine/quote.ts'
+import { baseTable } from '../../src/syntax/build.ts'
+import { parseSelect, sqlOf } from '../../src/syntax/parse.ts'
+import { topicUseOf } from '../../src/syntax/topics.ts'
+import { mapTableRefs } from '../../src/syntax/walk.ts'
+import { expandWindows } from '../../src/syntax/windows.ts'
+import { metadataColumns, type TableDefinition } from '../../src/tables/table.ts'
+
+const create = (name: string, columns: readonly Column[]): string =>
+  `CREATE OR REPLACE TEMP TABLE ${name} (${columns.map((column) => `${quoteName(column.name)} ${column.type}`).join(', ')})`
+
+/** Renders a row as text. Doubles are rounded, because the order of additions changes their last digits. */
+function textOf(columns: readonly Column[]): string {
+  const values = columns.map(({ name, type }) => (type === 'DOUBLE' ? `round(${quoteName(name)}, 6) + 0` : quoteName(name)))
+  return `json_array(${values.join(', ')})::VARCHAR`
+}
+
+/** Plays the part of the task: it feeds a plan, collects its output, and saves the state that the plan reports. */
+export class PlanRunner {
+  readonly #db: Database
+  readonly #plan: Plan
+  readonly #kind: QueryText['kind']
+  readonly #results = new Map<string | number, string>()
+
+  constructor(db: Database, plan: Plan, kind: QueryText['kind']) {
+    this.#db = db
+    this.#plan = plan
+    this.#kind = kind
+  }
+
+  get results(): string[] {
+    return [...this.#results.values()].sort()
+  }
+
+  async start(): Promise<void> {
+    const { inputs, state } = this.#plan
+    await this.#db.run(
+      [
+        `CREATE OR REPLACE TEMP TABLE ${STEP_TIMES} AS SELECT '-infinity'::TIMESTAMP AS previous_watermark, '-infinity'::TIMESTAMP AS watermark`,
+        ...inputs.map(({ table }) => create(`accepted_${table.topic}`, [...table.columns, ...metadataColumns])),
+        ...state.flatMap(({ name, columns, key, changedKeys }) => [
+          create(name, columns),
+          create(`saved_${name}`, columns),
+          create(changedKeys, columns.filter((column) => key.includes(column.name)))
+        ])
+      ].join(';')
+    )
+  }
+
+  /** `recordsOf` returns a SELECT of the new records, and `watermark` is a TIMESTAMP expression. */
+  async step(recordsOf: (input: PlanInput) => string, watermark: string): Promise<void> {
+    const { inputs, step, output } = this.#plan
+    const feed = inputs.flatMap((input) => {
+      const { table, columns, stepTable, eventTime, isLate } = input
+      const accepted = `FROM (${recordsOf(input)}) WHERE ${eventTime ? `isfinite(${eventTime})` : 'true'} AND ${isLate ?? 'false'} IS NOT TRUE`
+      return [
+        `INSERT INTO accepted_${table.topic} BY NAME ${accepted}`,
+        `CREATE OR REPLACE TEMP TABLE ${stepTable} AS SELECT ${columns.map(({ name }) => quoteName(name)).join()} ${accepted}`
+      ]
+    })
+    const times = `UPDATE ${STEP_TIMES} SET previous_watermark = watermark, watermark = greatest(watermark, ${watermark})`
+    await this.#db.run([times, ...feed, ...step].join(';\n'))
+    const key = textOf(output.columns.filter(({ name }) => output.key.includes(name)))
+    const rows = await this.#db.rows<[string, string, boolean]>(`SELECT ${key}, ${textOf(output.columns)}, __deleted FROM (${output.select})`)
+    if (this.#kind === 'view' && new Set(rows.map(([id]) => id)).size < rows.length) throw new Error('A key was written twice in one step')
+    for (const [id, row, isDeleted] of rows) {
+      if (!isDeleted) this.#results.set(this.#kind === 'view' ? id : this.#results.size, row)
+      else if (!this.#results.delete(id)) throw new Error(`The key ${id} was deleted, but had not been written`)
+    }
+  }
+
+  /** Saves the rows whose keys were reported, and then rebuilds the state from all that has been saved. */
+  async restart(): Promise<void> {
+    for (const { name, key, changedKeys } of this.#plan.state) {
+      const isSame = key.map((column) => `a.${column} IS NOT DISTINCT FROM b.${column}`).join(' AND ')
+      await this.#db.run(`DELETE FROM saved_${name} a USING ${changedKeys} b WHERE ${isSame};
+        INSERT INTO saved_${name} SELECT DISTINCT ON (${key.join()}) * FROM ${name} a SEMI JOIN ${changedKeys} b ON ${isSame};
+        DELETE FROM ${changedKeys}; CREATE OR REPLACE TEMP TABLE ${name} AS FROM saved_${name}`)
+    }
+  }
+
+  async stateRows(): Promise<number> {
+    const counts = this.#plan.state.map(({ name }) => `(SELECT count(*) FROM ${name})`)
+    const [row] = await this.#db.rows<[bigint]>(`SELECT ${['0', ...counts].join(' + ')}`)
+    return Number(row?.[0])
+  }
+
+  /** Runs the SELECT once over the accepted records, without the planner. */
+  async expected(select: string, tables: ReadonlyMap<string, TableDefinition>): Promise<string[]> {
+    for (const { table } of this.#plan.inputs)
+      await this.#db.run(`CREATE OR REPLACE TEMP TABLE latest_${table.topic} AS FROM (FROM accepted_${table.topic}
+        QUALIFY row_number() OVER (PARTITION BY _key ORDER BY _offset DESC) = 1) WHERE _value IS NOT NULL`)
+    const query = mapTableRefs(await expandWindows(this.#db, await parseSelect(this.#db, select)), (from, commonTables) => {
+      const use = topicUseOf(from, commonTables)
+      if (!use) return from
+      const isLatest = use.mode === 'latest' || (use.mode === undefined && tables.get(use.topic)?.isCompacted)
+      return baseTable(`${isLatest ? 'latest' : 'accepted'}_${use.topic}`, from.alias || use.topic)
+    })
+    const sql = await sqlOf(this.#db, query)
+    const { columns } = this.#plan.output
+    const actual = await this.#db.columnsOf(sql)
+    const different = columns.find(({ name, type }) => !actual.some((column) => column.name === name && column.type === type))
+    if (different) throw new Error(`The SELECT has no column ${different.name} ${different.type}: ${JSON.stringify(actual)}`)
+    return (await this.#db.rows<[string]>(`SELECT ${textOf(columns)} FROM (${sql})`)).map(([row]) => row).sort()
+  }
+}
