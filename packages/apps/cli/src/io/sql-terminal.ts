@@ -26,8 +26,8 @@ function openPrompt({ complete, interrupt }: PromptOptions): Prompt {
     terminal: true,
     history: [...history.entries],
     historySize: HISTORY_MAX,
-    completer: (line: string, done: (error: null, result: CompleterResult) => void) =>
-      void complete(line).then(({ words, typed }) => done(null, [[...words], typed]))
+    completer: (line: string, offer: (error: null, result: CompleterResult) => void) =>
+      void complete(line).then(({ words, typed }) => offer(null, [[...words], typed]))
   })
   type Input = Awaited<ReturnType<Prompt['read']>>
   /** Lines that were pasted or typed while a query was running. */

@@ -2,7 +2,10 @@ import { type Command, Option } from 'commander'
 import { adminOption, clusterAction, clusterCommand, family } from './shared.ts'
 
 export function addSql(program: Command): void {
-  const sql = family(program, 'sql', 'query topics with SQL, and create continuous queries')
+  const sql = family(program, 'sql', 'query topics with SQL, and create continuous queries').addHelpText(
+    'after',
+    '\nrun is the default, as in gregor sql "SHOW TABLES". gregor sql run --help lists its options.'
+  )
   clusterCommand(
     sql,
     'run',

@@ -34,3 +34,15 @@ function csvText(text: string): string {
   const safe = spreadsheetText(text)
   return /^$|[",;\t\r\n]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe
 }
+
+/** A join can return two columns with the same name. The later one gets a number, as in `id_1`. */
+export function distinctNames(columns: readonly Column[]): string[] {
+  const taken = new Set(columns.map(({ name }) => name))
+  return columns.map(({ name }, at) => {
+    if (columns.findIndex((column) => column.name === name) === at) return name
+    let number = 1
+    while (taken.has(`${name}_${number}`)) number++
+    taken.add(`${name}_${number}`)
+    return `${name}_${number}`
+  })
+}

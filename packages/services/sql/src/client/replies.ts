@@ -1,5 +1,5 @@
-import { itemsOf } from '@gregor/base/format'
-import type { QueryFailure, ResponseLine } from '../response-lines.ts'
+import { itemsOf, plural } from '@gregor/base/format'
+import type { QueryFailure, QueryProgress, ResponseLine } from '../response-lines.ts'
 
 /** The JSON text of each value. Parsing the values would round 64-bit integers and decimals. */
 export type Row = readonly string[]
@@ -30,6 +30,12 @@ export async function* repliesOf(status: number, chunks: AsyncIterable<string>):
     // A broken connection and an unreadable line are reported like any other early end.
   }
   yield [{ error: status === 200 ? endedEarly : rejectionOf(status, rest) }]
+}
+
+/** Describes the records that a followed query has left out. Returns undefined if there are none. */
+export function rejectionText({ rejectedRecords = 0, lastRejection = '' }: QueryProgress): string | undefined {
+  if (rejectedRecords === 0) return undefined
+  return `The result leaves out ${plural(rejectedRecords, 'late or bad record')}. The last one is at ${lastRejection}`
 }
 
 const endedEarly: QueryFailure = {

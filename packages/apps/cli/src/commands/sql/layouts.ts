@@ -1,5 +1,5 @@
 import { printable } from '@gregor/base/format'
-import { cellText, type Column, csvHeader, csvRows, isNumeric, type Row } from '@gregor/sql/client'
+import { cellText, type Column, csvHeader, csvRows, distinctNames, isNumeric, type Row } from '@gregor/sql/client'
 
 /** Converts the rows of one result to text. Both functions return whole lines. */
 export interface Layout {
@@ -19,18 +19,6 @@ export function jsonLayout(columns: readonly Column[]): Layout {
 /** JSON allows these control characters in strings, but a terminal would interpret them. */
 const withoutControls = (json: string): string =>
   json.replaceAll(/[\u007f-\u009f]/g, (character) => `\\u00${character.charCodeAt(0).toString(16)}`)
-
-/** A join can return two columns with the same name, and a JSON parser would keep only one of them. */
-function distinctNames(columns: readonly Column[]): string[] {
-  const taken = new Set(columns.map(({ name }) => name))
-  return columns.map(({ name }, at) => {
-    if (columns.findIndex((column) => column.name === name) === at) return name
-    let number = 1
-    while (taken.has(`${name}_${number}`)) number++
-    taken.add(`${name}_${number}`)
-    return `${name}_${number}`
-  })
-}
 
 export function csvLayout(columns: readonly Column[], { terminal }: { readonly terminal: boolean }): Layout {
   const line = csvRows(columns)

@@ -1,5 +1,13 @@
 import { duration, plural, printable, sizeText } from '@gregor/base/format'
-import type { Column, QueryFailure, QuerySummary, Reply, Row } from '@gregor/sql/client'
+import {
+  type Column,
+  type QueryFailure,
+  type QueryProgress,
+  type QuerySummary,
+  rejectionText,
+  type Reply,
+  type Row
+} from '@gregor/sql/client'
 import type { TerminalSession } from '../../terminal-session.ts'
 import { csvLayout, jsonLayout, type Layout, tableLayout } from './layouts.ts'
 import type { RunOptions, SqlClient } from './sql-client.ts'
@@ -29,6 +37,7 @@ export async function runStatement(
     if (session.terminal) meter?.clear()
     await session.print(Buffer.from(text))
   }
+  const rejections = new RejectionWarnings(session)
   let last: Reply | undefined
   try {
     for await (const replies of client.run(sql, options)) {
@@ -36,12 +45,15 @@ export async function runStatement(
       await print(result.add(replies))
       last = replies.at(-1)
       const { progress } = replies.findLast((reply) => 'progress' in reply) ?? {}
-      if (progress !== undefined && options.follow !== true) meter?.show(progress.recordsRead, progress.recordsTotal)
+      if (progress === undefined) continue
+      if (options.follow === true) rejections.update(progress)
+      else if (progress.recordsTotal > 0) meter?.show(progress.recordsRead, progress.recordsTotal)
     }
   } catch (error) {
     if (!options.signal.aborted) throw error
   } finally {
     meter?.clear()
+    rejections.warn()
   }
   if (last !== undefined && 'end' in last) {
     await print(result.finish(last.end))
@@ -56,6 +68,29 @@ export async function runStatement(
 function summaryText({ rows, recordsRead, bytesRead, elapsedMs }: QuerySummary): string {
   const read = recordsRead > 0 ? `, from ${plural(recordsRead, 'record')} (${sizeText(bytesRead)})` : ''
   return `${plural(rows, 'row')} in ${duration(elapsedMs)}${read}`
+}
+
+/** Warns each time that the number of rejected records has doubled, so that a bad topic does not flood the terminal. */
+class RejectionWarnings {
+  readonly #session: TerminalSession
+  #progress: QueryProgress | undefined
+  #reported = 0
+
+  constructor(session: TerminalSession) {
+    this.#session = session
+  }
+
+  update(progress: QueryProgress): void {
+    this.#progress = progress
+    if ((progress.rejectedRecords ?? 0) >= 2 * this.#reported) this.warn()
+  }
+
+  warn(): void {
+    const rejected = this.#progress?.rejectedRecords ?? 0
+    if (rejected === this.#reported) return
+    this.#reported = rejected
+    this.#session.remark(`warning: ${printableLines(rejectionText(this.#progress!)!)}`)
+  }
 }
 
 /** Tells whether a row of a followed result replaces the earlier row with its key, or removes it. */
