@@ -9,6 +9,7 @@ import { overviewRoutes } from './overview/index.ts'
 import { quorumRoutes } from './quorum/index.ts'
 import { recordsRoutes } from './records/index.ts'
 import { schemasRoutes } from './schemas/index.ts'
+import { sqlRoutes } from './sql/index.ts'
 import { topicsRoutes } from './topics/index.ts'
 import { transactionsRoutes } from './transactions/index.ts'
 import { vitalsRoutes } from './vitals/index.ts'
@@ -25,6 +26,7 @@ export const consoleRoutes = (local: LocalNode): readonly Route[] => [
   ...linksRoutes,
   ...topicsRoutes(local),
   ...recordsRoutes,
+  ...sqlRoutes,
   ...configsRoutes,
   ...groupsRoutes,
   ...schemasRoutes,

@@ -1,2 +1,3 @@
 export type * from './response-lines.ts'
 export { answerSql } from './http/answer.ts'
+export { isChange } from './continuous/statements/is-change.ts'

@@ -16,10 +16,10 @@ export const changes = signal(0)
 /** The URL is relative, so that it works behind a proxy with any path prefix. */
 export const apiUrl = (path: string): string => (path.startsWith('/admin/v1/') ? `..${path}` : `api/${path}`)
 
-/** Returns the response with its body unread, so that it can be streamed. Throws an ApiError if the request fails. */
-async function open(method: string, path: string, body?: unknown, abort?: AbortSignal): Promise<Response> {
+/** Returns the response, whatever its status is. Throws an ApiError if there is no response. */
+function send(method: string, path: string, body?: unknown, abort?: AbortSignal): Promise<Response> {
   const isRead = method === 'GET'
-  const response = await fetch(apiUrl(path), {
+  return fetch(apiUrl(path), {
     method,
     cache: 'no-store',
     signal: abort ?? null,
@@ -29,6 +29,11 @@ async function open(method: string, path: string, body?: unknown, abort?: AbortS
     const doubt = isRead ? '' : ' Check whether the change was made before you try again.'
     throw new ApiError(0, `The broker did not respond.${doubt}`)
   })
+}
+
+/** Returns the response with its body unread, so that it can be streamed. Throws an ApiError if the request fails. */
+async function open(...request: Parameters<typeof send>): Promise<Response> {
+  const response = await send(...request)
   if (response.ok) return response
   const { message } = (await response.json().catch(() => ({}))) as { message?: string }
   throw new ApiError(response.status, message ?? `The request failed with status ${response.status}.`)
@@ -46,6 +51,7 @@ const change =
 
 /** A path either starts with `/admin/v1/`, or is relative to `/console/api/`. */
 export const api = {
+  send,
   open,
   get: <Body>(path: string, abort?: AbortSignal): Promise<Body> => call('GET', path, undefined, abort),
   /** A POST that changes nothing, such as a preview. */

@@ -1,14 +1,12 @@
 import type { ChartName, ChartsResponse } from '@gregor/console-api/responses'
-import { signal, useSignal } from '@preact/signals'
-import { useLayoutEffect, useRef } from 'preact/hooks'
-import UPlot from 'uplot'
-import { theme, Time, timeZone } from '../../ui/index.ts'
+import { useSignal } from '@preact/signals'
+import { useMemo } from 'preact/hooks'
+import type UPlot from 'uplot'
+import { Time } from '../../ui/index.ts'
 import { measures } from '../overview/measures.ts'
-import { lineStyle, PLOT_HEIGHT, plotOptions } from './plot-options.ts'
-
-const darkSystem = matchMedia('(prefers-color-scheme: dark)')
-const isSystemDark = signal(darkSystem.matches)
-darkSystem.addEventListener('change', ({ matches }) => (isSystemDark.value = matches))
+import { LineSample } from './line-sample.tsx'
+import { plotOptions } from './plot-options.ts'
+import { usePlot } from './use-plot.ts'
 
 interface ChartProps {
   readonly name: ChartName
@@ -19,7 +17,15 @@ interface ChartProps {
 export function Chart({ name, response }: ChartProps) {
   const { title, text } = measures[name]
   const pointed = useSignal<number | null>(null)
-  const box = usePlot({ name, response }, (index) => (pointed.value = index))
+  const data = useMemo(
+    (): UPlot.AlignedData => [[...response.timesMs], ...response.brokers.map(({ series }) => series[name])],
+    [response.brokers]
+  )
+  const onPoint = (index: number | null): void => void (pointed.value = index)
+  const box = usePlot(
+    (element) => plotOptions(element, { measure: measures[name], lines: data.length - 1, onPoint }),
+    data
+  )
   const index = pointed.value ?? response.timesMs.length - 1
   const peaks = response.brokers.map(
     ({ id, series }) => `broker ${id} at most ${text(Math.max(...series[name].map(Number)))}`
@@ -36,12 +42,9 @@ export function Chart({ name, response }: ChartProps) {
       <ul>
         {response.brokers.map(({ id, series }, line) => {
           const value = series[name][index] ?? null
-          const { colour, dash } = lineStyle(line)
           return (
             <li key={id}>
-              <svg width={18} height={2} aria-hidden="true">
-                <path d="M0 1h18" style={{ stroke: colour }} stroke-width={2} stroke-dasharray={dash.join()} />
-              </svg>
+              <LineSample line={line} />
               <span class="muted">Broker {id}</span> {value === null ? 'no data' : text(value)}
             </li>
           )
@@ -49,28 +52,4 @@ export function Chart({ name, response }: ChartProps) {
       </ul>
     </section>
   )
-}
-
-/** CSS does not apply to a canvas, so the plot is recreated when the theme changes. */
-function usePlot({ name, response: { timesMs, brokers } }: ChartProps, onPoint: (index: number | null) => void) {
-  const box = useRef<HTMLDivElement>(null)
-  const plot = useRef<UPlot | undefined>(undefined)
-  const data = (): UPlot.AlignedData => [[...timesMs], ...brokers.map(({ series }) => series[name])]
-  useLayoutEffect(() => {
-    const element = box.current!
-    const own = new UPlot(
-      plotOptions(element, { measure: measures[name], lines: brokers.length, onPoint }),
-      data(),
-      element
-    )
-    const sizes = new ResizeObserver(() => own.setSize({ width: element.clientWidth, height: PLOT_HEIGHT }))
-    sizes.observe(element)
-    plot.current = own
-    return () => {
-      sizes.disconnect()
-      own.destroy()
-    }
-  }, [brokers.length, theme.value, isSystemDark.value, timeZone.value])
-  useLayoutEffect(() => plot.current?.setData(data()), [brokers])
-  return box
 }

@@ -2,7 +2,7 @@ import type UPlot from 'uplot'
 import { timeText } from '../../ui/index.ts'
 import type { Measure } from '../overview/measures.ts'
 
-export const PLOT_HEIGHT = 160
+const PLOT_HEIGHT = 160
 
 const COLOURS = 5
 const dashes = [[], [7, 3], [2, 3], [8, 3, 2, 3]]

@@ -1,4 +1,5 @@
 import type { TopicFiguresList, TopicSummary, TopicTier } from '@gregor/console-api/responses'
+import { sqlName } from '@gregor/sql/client'
 import type { ComponentChildren } from 'preact'
 import {
   DialogButton,
@@ -11,7 +12,8 @@ import {
   plural,
   sizeText,
   Tabs,
-  useResource
+  useResource,
+  withQuery
 } from '../../ui/index.ts'
 import { WriteRecord } from '../records/write-record.tsx'
 import { DeleteTopic } from './change-topic.tsx'
@@ -78,6 +80,9 @@ function tierFacts(tier: TopicTier | undefined) {
 function Actions({ topic, facts }: { readonly topic: TopicSummary; readonly facts: ComponentChildren }) {
   return (
     <>
+      <a class="button" href={withQuery('#/sql', { q: `SELECT * FROM ${sqlName(topic.name)} LIMIT 100` })}>
+        Query with SQL
+      </a>
       <DialogButton denied={topic.denied.delete} dialog={<DeleteTopic topic={topic} facts={facts} />}>
         Delete topic
       </DialogButton>

@@ -1,0 +1,71 @@
+import { cellText, type Column, isNumeric, isTime, type Row } from '@gregor/sql/client'
+
+export const LINES_MAX = 5
+export const BARS_MAX = 20
+
+export interface Lines {
+  readonly timesMs: readonly number[]
+  /** The lines with the highest values, ordered by their labels. */
+  readonly lines: readonly { readonly label: string; readonly values: readonly (number | null)[] }[]
+  readonly lineCount: number
+  /** True if several rows fall on the same point. The chart shows one of them. */
+  readonly overlaps: boolean
+}
+
+export interface Bar {
+  readonly label: string
+  readonly value: number
+  /** The value with all of its digits. */
+  readonly text: string
+}
+
+export const indexesOf = (columns: readonly Column[], matches: (column: Column) => boolean): number[] =>
+  columns.flatMap((column, index) => (matches(column) ? index : []))
+
+/** Returns the rows with the highest values. */
+export function barsOf(columns: readonly Column[], rows: readonly Row[], value: number): Bar[] {
+  const labelOf = labeller(columns, rows, value, undefined)
+  return rows
+    .filter((row) => Number.isFinite(Number(row[value])))
+    .map((row) => ({ label: labelOf(row), value: Number(row[value]), text: row[value]! }))
+    .sort((a, b) => b.value - a.value || a.label.localeCompare(b.label))
+    .slice(0, BARS_MAX)
+}
+
+/** Returns one line for each label, over the first time column. */
+export function linesOf(columns: readonly Column[], rows: readonly Row[], value: number): Lines {
+  const time = columns.findIndex(isTime)
+  const labelOf = labeller(columns, rows, value, time)
+  const points = new Map<string, Map<number, number>>()
+  let overlaps = false
+  for (const row of rows) {
+    const [label, ms, amount] = [labelOf(row), Date.parse(cellText(row[time]!) ?? ''), Number(row[value])]
+    if (!Number.isFinite(ms) || !Number.isFinite(amount)) continue
+    const line = points.get(label) ?? new Map<number, number>()
+    overlaps ||= line.has(ms)
+    points.set(label, line.set(ms, amount))
+  }
+  const highest = Array.from(points, ([label, line]) => ({ label, line, peak: peakOf([...line.values()]) }))
+    .sort((a, b) => b.peak - a.peak)
+    .slice(0, LINES_MAX)
+    .sort((a, b) => a.label.localeCompare(b.label))
+  const timesMs = [...new Set(highest.flatMap(({ line }) => [...line.keys()]))].sort((a, b) => a - b)
+  const lines = highest.map(({ label, line }) => ({ label, values: timesMs.map((ms) => line.get(ms) ?? null) }))
+  return { timesMs, lines, lineCount: points.size, overlaps }
+}
+
+export const peakOf = (values: readonly (number | null)[]): number =>
+  values.reduce<number>((most, value) => Math.max(most, value ?? -Infinity), -Infinity)
+
+/**
+ * Rows are labelled by the columns that are neither numbers nor times. If these do not tell the rows apart, the first
+ * numeric column is taken to be an id, and is added.
+ */
+function labeller(columns: readonly Column[], rows: readonly Row[], value: number, time: number | undefined) {
+  const texts = indexesOf(columns, (column) => !isNumeric(column) && !isTime(column))
+  const identity = time === undefined ? texts : [time, ...texts]
+  const isDistinct = new Set(rows.map((row) => identity.map((index) => row[index]).join())).size === rows.length
+  const id = columns.findIndex(isNumeric)
+  const labels = isDistinct || id === value ? texts : [...texts, id]
+  return (row: Row): string => labels.map((index) => cellText(row[index]!) ?? 'NULL').join(', ') || columns[value]!.name
+}

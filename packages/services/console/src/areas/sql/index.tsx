@@ -1,0 +1,66 @@
+import type { TopicList } from '@gregor/console-api/responses'
+import { Completer, splitStatements } from '@gregor/sql/client'
+import { useSignal, useSignalEffect } from '@preact/signals'
+import { useEffect, useMemo } from 'preact/hooks'
+import { api, bound, Button, Checkbox, Page, type Pages, query, setQuery } from '../../ui/index.ts'
+import { Editor } from './editor.tsx'
+import { Outcome, RunStatus } from './outcome.tsx'
+import { runSql } from './requests.ts'
+import { ScriptRun } from './script-run.ts'
+
+export const pages: Pages = { '/sql': Sql }
+
+const newCompleter = (): Completer =>
+  new Completer({
+    topics: async () =>
+      (await api.get<TopicList>('topics')).topics.flatMap(({ name, isInternal }) => (isInternal ? [] : name)),
+    run: (sql) => runSql(sql, false)
+  })
+
+/** The address holds the statements, so that they can be shared. Opening a link never runs them: they may say DROP. */
+function Sql() {
+  const script = useSignal('')
+  const isLive = useSignal(false)
+  const run = useSignal<ScriptRun | undefined>(undefined)
+  const completer = useMemo(newCompleter, [])
+  useSignalEffect(() => {
+    // A text area has only line feeds, and the places of errors must match its text.
+    script.value = (query.value.get('q') ?? '').replaceAll(/\r\n?/g, '\n')
+    isLive.value = query.value.has('live')
+  })
+  useEffect(() => () => run.peek()?.cancel(), [])
+
+  const state = run.value?.state.value
+  const isRunning = state?.phase === 'running'
+  const isEmpty = splitStatements(script.value).length === 0
+  function start(): void {
+    if (isEmpty) return
+    run.value?.cancel()
+    setQuery({ q: script.value, live: isLive.value || undefined }, { replace: false })
+    run.value = new ScriptRun(script.value)
+    void run.value.run(isLive.value).then(() => completer.forget())
+  }
+  const errorAt = run.value?.script === script.value ? state?.failure?.place?.index : undefined
+  return (
+    <Page title="SQL" summary="Every topic is a table. A live query keeps its result current as records arrive.">
+      <div class="stack sql">
+        <Editor {...bound(script)} onRun={start} completer={completer} errorAt={errorAt} />
+        <div class="toolbar">
+          <Button
+            kind={isRunning ? 'plain' : 'primary'}
+            icon={isRunning ? 'close' : 'play'}
+            disabled={isEmpty && !isRunning}
+            onClick={isRunning ? () => run.value?.cancel() : start}
+          >
+            {isRunning ? (state.isLive === true ? 'Stop' : 'Cancel') : 'Run'}
+          </Button>
+          <Checkbox label="Live" {...bound(isLive)} disabled={isRunning} />
+          <span role="status" class="muted">
+            {state && <RunStatus state={state} />}
+          </span>
+        </div>
+        {state && <Outcome state={state} />}
+      </div>
+    </Page>
+  )
+}
