@@ -2,7 +2,7 @@
 // argument is the tag (default gregor:local). GREGOR_BASE_IMAGE selects a different base image. With --stage, the
 // script stops before running Docker.
 import { spawnSync } from 'node:child_process'
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
@@ -20,9 +20,12 @@ rmSync(stage, { recursive: true, force: true })
 mkdirSync(stage, { recursive: true })
 run('npm', ['pack', '--silent', '--pack-destination', stage], root)
 const [tarball] = readdirSync(stage)
+// The published package leaves out DuckDB, but nothing can be installed in a container with a read-only file system.
+const engine = '@duckdb/node-api'
+const { dependencies } = JSON.parse(readFileSync(join(root, 'packages/services/sql/package.json'), 'utf8'))
 writeFileSync(
   join(stage, 'package.json'),
-  JSON.stringify({ private: true, dependencies: { gregor: `file:${tarball}` } })
+  JSON.stringify({ private: true, dependencies: { gregor: `file:${tarball}`, [engine]: dependencies[engine] } })
 )
 run('npm', ['install', '--omit=dev', '--ignore-scripts', '--no-audit', '--no-fund', '--no-package-lock'], stage)
 for (const file of [tarball, 'package.json']) rmSync(join(stage, file))

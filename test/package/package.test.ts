@@ -65,6 +65,17 @@ async function install(name: string, ...packages: readonly string[]): Promise<st
 
 /** Starts a cluster with `gregor dev`, writes and reads a record, and stops the cluster as Ctrl-C would. */
 async function useCluster(command: string, ...args: readonly string[]): Promise<void> {
+  await withCluster(command, args, async (bootstrap, url) => {
+    expect(await writeAndRead(bootstrap)).toBe('hello')
+    await useHttp(url)
+  })
+}
+
+async function withCluster(
+  command: string,
+  args: readonly string[],
+  use: (bootstrap: string, url: string) => Promise<void>
+): Promise<void> {
   const [kafka, rpc, other] = [await freePortRange(3), await freePortRange(3), await freePortRange(3)]
   const ports = ['--port', `${kafka}`, '--rpc-port', `${rpc}`, '--admin-port', `${other}`]
   const data = await mkdtemp(join(directory, 'data-'))
@@ -75,8 +86,7 @@ async function useCluster(command: string, ...args: readonly string[]): Promise<
   try {
     await until('the cluster is up', () => output.includes('Gregor is up') || cluster.exitCode !== null)
     expect(output).toMatch(/Gregor is up: 3 brokers after \d+ ms/)
-    expect(await writeAndRead(`127.0.0.1:${kafka}`)).toBe('hello')
-    await useHttp(`http://127.0.0.1:${other}`)
+    await use(`127.0.0.1:${kafka}`, `http://127.0.0.1:${other}`)
   } finally {
     cluster.kill('SIGINT')
   }
@@ -122,6 +132,27 @@ describe('the tarball', () => {
     expect(all.filter(([, { hasInstallScript }]) => hasInstallScript === true)).toEqual([])
     expect(all.filter(([name, { optional }]) => name !== '' && optional !== true).length).toBeLessThan(8)
   })
+})
+
+describe('SQL', () => {
+  test.each([
+    ['local', '--save-exact', 'node_modules/.bin/gregor'],
+    ['global', '--global', 'bin/gregor']
+  ])(
+    'after a %s install, the first query names a command that installs the engine',
+    async (kind, flag, command) => {
+      const prefix = join(directory, `sql-${kind}`)
+      await npm(directory, 'install', flag, '--prefix', prefix, join(directory, gregor.filename))
+      await withCluster(join(prefix, command), [], async (_, url) => {
+        const query = async () => (await http(`${url}/v1/sql`, { body: 'SELECT 6 * 7' })).text
+        const args = /: npm (install [^"]*)"/.exec(await query())?.[1]?.split(' ')
+        expect(args).toEqual(['install', flag, '--prefix', prefix, expect.stringMatching(/^@duckdb\/node-api@\d/)])
+        await npm(directory, ...args!)
+        expect(await query()).toContain('{"row":[42]}')
+      })
+    },
+    INSTALL_MS
+  )
 })
 
 describe('gregor dev', () => {

@@ -1,4 +1,5 @@
-import { content, type HttpRequest, type HttpResponse, type Output } from '@gregor/http'
+import { content, type HttpRequest, type HttpResponse, type Output, permissions } from '@gregor/http'
+import { Scanner } from '../continuous/statements/scanner.ts'
 import { requireEngine } from '../io/engine-module.ts'
 import { sqlMetrics } from '../metrics.ts'
 import { lineOf } from '../query/result-writer.ts'
@@ -60,13 +61,18 @@ async function outcomeOf(
   return failure
 }
 
+const isChange = (sql: string): boolean => ['CREATE', 'DROP'].some((word) => new Scanner(sql).accept(word))
+
 async function run(
   { node, caller, signal }: HttpRequest,
   statement: SqlRequest,
   write: QueryRun['write']
 ): Promise<QueryFailure | undefined> {
   const { sql, follow = false, usesPushdown = true } = statement
-  requireEngine()
+  if (node.config.values['console.read.only'] && isChange(sql))
+    throw new SqlError('forbidden', 'This broker does not accept CREATE or DROP, because console.read.only is set.')
+  // The broker's configs show paths of the host to the same callers.
+  requireEngine({ showsPath: caller.may(permissions.cluster.describeConfigs) })
   if (follow) throw new SqlError('unsupported', 'follow=true is not supported.')
   return queryProcessesOf(node).run({ caller, signal, sql, usesPushdown, write })
 }

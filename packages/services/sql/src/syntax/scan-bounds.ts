@@ -35,10 +35,29 @@ interface Filter {
   readonly child_filters?: readonly Filter[]
 }
 
+interface BoundExpression {
+  readonly type: string
+  readonly return_type?: { readonly id: string }
+  readonly children?: readonly BoundExpression[]
+  /** Only for a constant. */
+  readonly value?: Constant
+  /** For a reference, the position among the columns of the operator's input. */
+  readonly index?: number
+}
+
+interface FilterOperator {
+  readonly type: 'LOGICAL_FILTER'
+  readonly children: readonly [object]
+  readonly expressions: readonly BoundExpression[]
+}
+
+const ZONED = 'TIMESTAMP WITH TIME ZONE'
+
 interface Get {
   readonly type: 'LOGICAL_GET'
   readonly names: readonly string[]
   readonly function_data?: { readonly table?: string }
+  readonly projection_ids: readonly number[]
   readonly column_indexes: readonly { readonly index: number }[]
   readonly table_filters_by_projection?: boolean
   readonly table_filters: { readonly filters: readonly { readonly key: number; readonly value: Filter }[] }
@@ -51,25 +70,59 @@ interface Get {
 export async function scanBoundsOf(db: Database, select: string): Promise<Map<string, ScanBounds>> {
   const [row] = await db.rows<[string]>('SELECT json_serialize_plan($1::VARCHAR, optimize := true)::VARCHAR', [select])
   const bounds = new Map<string, ScanBounds>()
+  const conditions = new Map<object, readonly BoundExpression[]>()
   walk(parsePlan(row![0]), (node) => {
+    const filter = node as FilterOperator
+    if (filter.type === 'LOGICAL_FILTER') conditions.set(filter.children[0], filter.expressions)
     const get = node as Get
     const table = get.type === 'LOGICAL_GET' ? get.function_data?.table : undefined
     if (table === undefined) return
+    const times = (conditions.get(get) ?? []).map((condition) => timesOf(condition, get))
     // A common table expression may be inlined several times, with different filters.
     const { partitions = [], offsets = [], timestamps = [] } = bounds.get(table) ?? {}
     bounds.set(table, {
       partitions: [...partitions, ...intervalsOn(get, '_partition', 'INTEGER')],
       offsets: [...offsets, ...intervalsOn(get, '_offset', 'BIGINT')],
-      timestamps: [...timestamps, ...intervalsOn(get, '_timestamp', 'TIMESTAMP')]
+      timestamps: [...timestamps, ...times.reduce(intersection, intervalsOn(get, '_timestamp', 'TIMESTAMP'))]
     })
   })
   return bounds
 }
 
+/**
+ * A comparison with `now()` casts `_timestamp` to a time zone, so it stays in a filter above the scan. The time zone is
+ * UTC, in which the cast does not change the value.
+ */
+function timesOf({ type, children = [] }: BoundExpression, get: Get): readonly Interval[] {
+  if (type === 'CONJUNCTION_OR') return children.flatMap((child) => timesOf(child, get))
+  if (type === 'CONJUNCTION_AND') return children.map((child) => timesOf(child, get)).reduce(intersection, all)
+  const [left, right, upper] = children
+  const against = (comparison: string, operand: BoundExpression | undefined): readonly Interval[] =>
+    operand?.value === undefined ? all : compared(comparison, operand.value, ZONED)
+  if (isZonedTimestamp(right, get))
+    return against(
+      type.replace(/LESS|GREATER/, (word) => (word === 'LESS' ? 'GREATER' : 'LESS')),
+      left
+    )
+  if (!isZonedTimestamp(left, get)) return all
+  if (type !== 'COMPARE_BETWEEN') return against(type, right)
+  return intersection(against('COMPARE_GREATERTHANOREQUALTO', right), against('COMPARE_LESSTHANOREQUALTO', upper))
+}
+
+function isZonedTimestamp(expression: BoundExpression | undefined, get: Get): boolean {
+  const [operand] =
+    expression?.type === 'OPERATOR_CAST' && expression.return_type?.id === ZONED ? expression.children! : []
+  if (operand?.type !== 'BOUND_REF') return false
+  const position = get.projection_ids.length > 0 ? get.projection_ids[operand.index!] : operand.index
+  return get.names[get.column_indexes[position ?? -1]?.index ?? -1] === '_timestamp'
+}
+
 /** A plan with a NaN or an infinite constant is not valid JSON. */
 const parsePlan = (text: string): unknown =>
   JSON.parse(
-    text.replaceAll(/"[^"\\]*(?:\\.[^"\\]*)*"|(NaN|-?Infinity)/g, (token, name?: string) => (name ? 'null' : token))
+    text.replaceAll(/"[^"\\]*(?:\\.[^"\\]*)*"|(-?(?:nan|inf(?:inity)?))/gi, (token, name?: string) =>
+      name ? 'null' : token
+    )
   )
 
 function intervalsOn(get: Get, column: string, type: string): readonly Interval[] {

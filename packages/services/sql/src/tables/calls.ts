@@ -1,6 +1,7 @@
 import type { Result } from '@gregor/base'
 import type { ChildContext } from '@gregor/jobs'
 import type { SchemaSource, SchemaTag } from '@gregor/schemas'
+import type { Column } from '../engine/database.ts'
 import { SqlError, type SqlErrorKind } from '../sql-error.ts'
 
 export interface TopicFacts {
@@ -13,6 +14,8 @@ export interface TopicSchemas {
   /** The newest version of the subject `TOPIC-value`. */
   readonly value: SchemaSource | null
   readonly hasKeySchema: boolean
+  /** The result columns of the continuous query that writes the topic, if there is one. */
+  readonly declared?: readonly Column[] | undefined
 }
 
 /** What a child process can ask its broker about topics. The broker checks the caller's permissions. */

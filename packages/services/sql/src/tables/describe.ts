@@ -3,6 +3,7 @@ import { readPayload, type SchemaSource } from '@gregor/schemas'
 import { SqlError } from '../sql-error.ts'
 import { ask, type TopicFacts } from './calls.ts'
 import { columnsOf, type ValueColumns } from './columns.ts'
+import { declaredColumns } from './declared.ts'
 import { SchemaDecoder } from './decode/schema-decoder.ts'
 import { inferColumns } from './infer.ts'
 import { type PartitionRange, rangesOf, sampleValues } from './sample.ts'
@@ -24,12 +25,12 @@ export async function describeTable(context: ChildContext, topic: string): Promi
 
 export async function snapshotTopic(context: ChildContext, topic: string): Promise<TopicSnapshot> {
   const facts = await ask(context, 'sql.topic', { topic })
-  const [ranges, { value, hasKeySchema }] = await Promise.all([
+  const [ranges, { value, hasKeySchema, declared }] = await Promise.all([
     rangesOf(context, topic, facts.partitions),
     ask(context, 'sql.schemas', { topic })
   ])
-  const declared = value === null ? undefined : await schemaColumns(context, value, ranges)
-  const columns = declared ?? (await sampledColumns(context, topic, ranges))
+  const known = declared ? declaredColumns(declared) : value && (await schemaColumns(context, value, ranges))
+  const columns = known ?? (await sampledColumns(context, topic, ranges))
   return {
     facts,
     ranges,

@@ -1,0 +1,163 @@
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { framePayload, type SchemaSource, type SchemaType } from '@gregor/schemas'
+import { compileCodec, valueTypeOf } from '@gregor/schemas/engine'
+import { jsonObjectOf } from '../../src/engine/row-json.ts'
+import { DuckDatabase } from '../../src/io/duckdb.ts'
+import { columnsOf } from '../../src/tables/columns.ts'
+import { declaredColumns } from '../../src/tables/declared.ts'
+import { load, parsed } from './load.ts'
+
+let db: DuckDatabase
+beforeAll(async () => void (db = await DuckDatabase.open()))
+afterAll(() => db.close())
+
+const source = (type: SchemaType, schema: unknown): SchemaSource => ({
+  type,
+  text: typeof schema === 'string' ? schema : JSON.stringify(schema),
+  references: []
+})
+const record = (fields: Record<string, unknown>, ...others: unknown[]) =>
+  source('AVRO', {
+    type: 'record',
+    name: 'R',
+    fields: [...Object.entries(fields).map(([name, type]) => ({ name, type })), ...others]
+  })
+
+function valueOf<Value>(outcome: { ok: true; value: Value } | { ok: false; error: { message: string } }): Value {
+  if (!outcome.ok) throw new Error(outcome.error.message)
+  return outcome.value
+}
+
+/** Writes one record with each schema, and reads them with the columns of the last schema. */
+async function read(...versions: [SchemaSource, string][]) {
+  const schemas = versions.map(([schema]) => schema)
+  const table = columnsOf(valueOf(valueTypeOf(schemas.at(-1)!)))
+  const values = versions.map(([schema, json], index) =>
+    framePayload(index + 1, valueOf(valueOf(compileCodec(schema)).encode(json)))
+  )
+  return {
+    types: table.columns.map(({ name, type }) => `${name} ${type}`),
+    rows: await load(db, table, values, { schemas })
+  }
+}
+
+test('Avro logical types, unions and recursive records', async () => {
+  const schema = record({
+    id: 'long',
+    at: ['null', { type: 'long', logicalType: 'timestamp-micros' }],
+    day: { type: 'int', logicalType: 'date' },
+    time: { type: 'int', logicalType: 'time-millis' },
+    price: { type: 'bytes', logicalType: 'decimal', precision: 20, scale: 2 },
+    raw: 'bytes',
+    tags: { type: 'map', values: { type: 'array', items: 'float' } },
+    either: ['int', 'string'],
+    parent: ['null', 'R']
+  })
+  const json =
+    '{"id":9007199254740993,"at":-1,"day":1,"time":1500,"price":123456789012345678.91,"raw":"\\u00ff","tags":{"a":[0.1]},"either":"x","parent":null}'
+  expect(await read([schema, json])).toEqual({
+    types: [
+      'id BIGINT',
+      'at TIMESTAMP',
+      'day DATE',
+      'time TIME',
+      'price DECIMAL(20,2)',
+      'raw BLOB',
+      'tags MAP(VARCHAR, FLOAT[])',
+      'either JSON',
+      'parent JSON'
+    ],
+    rows: [
+      '{"id":9007199254740993,"at":"1969-12-31T23:59:59.999999Z","day":"1970-01-02","time":"00:00:01.5","price":123456789012345678.91,"raw":"/w==","tags":{"a":[0.1]},"either":"x","parent":null,"_error":null}'
+    ]
+  })
+})
+
+test('an older Avro record gets defaults, aliases and promoted types, and keeps its own time unit', async () => {
+  const time = (unit: string) => ({ type: 'long', logicalType: `timestamp-${unit}` })
+  const old = record({ at: time('millis'), count: 'int', title: 'string', dropped: 'int' })
+  const added = [
+    { name: 'name', aliases: ['title'], type: 'string' },
+    { name: 'since', type: time('millis'), default: 2000 }
+  ]
+  const { rows } = await read(
+    [old, '{"at":1000,"count":1,"title":"a","dropped":0}'],
+    [record({ at: time('micros'), count: 'double' }, ...added), '{"at":1000,"count":1.5,"name":"b","since":0}']
+  )
+  expect(parsed(rows)).toEqual([
+    { at: '1970-01-01T00:00:01Z', count: 1, name: 'a', since: '1970-01-01T00:00:02Z', _error: null },
+    { at: '1970-01-01T00:00:00.001Z', count: 1.5, name: 'b', since: '1970-01-01T00:00:00Z', _error: null }
+  ])
+})
+
+test('Protobuf fields have their declared names, and well-known types are single values', async () => {
+  const schema = source(
+    'PROTOBUF',
+    `syntax = "proto3";
+    import "google/protobuf/timestamp.proto"; import "google/protobuf/wrappers.proto";
+    message Order {
+      uint64 order_id = 1; google.protobuf.Timestamp at = 2; google.protobuf.Int64Value limit = 3; State state = 4;
+      repeated Item items = 5; map<int32, sint64> counts = 6; optional string note = 7; int64 zero = 8; google.protobuf.Int64Value none = 9;
+      enum State { NEW = 0; } message Item { bytes code = 1; }
+    }`
+  )
+  const json =
+    '{"orderId":"18446744073709551615","at":"2026-01-01T00:00:00.5Z","limit":"5","state":7,"items":[{"code":"/w=="}],"counts":{"1":"-2"},"none":"0"}'
+  expect(await read([schema, json])).toEqual({
+    types: [
+      'order_id UBIGINT',
+      'at TIMESTAMP',
+      'limit BIGINT',
+      'state VARCHAR',
+      'items STRUCT("code" BLOB)[]',
+      'counts MAP(VARCHAR, BIGINT)',
+      'note VARCHAR',
+      'zero BIGINT',
+      'none BIGINT'
+    ],
+    rows: [
+      '{"order_id":18446744073709551615,"at":"2026-01-01T00:00:00.5Z","limit":5,"state":"7","items":[{"code":"/w=="}],"counts":{"1":-2},"note":null,"zero":0,"none":0,"_error":null}'
+    ]
+  })
+})
+
+test('JSON Schema formats, references and alternatives', async () => {
+  const schema = source('JSON', {
+    type: 'object',
+    definitions: { point: { properties: { x: { type: 'number' } } } },
+    properties: {
+      at: { type: 'string', format: 'date-time' },
+      n: { oneOf: [{ type: 'null' }, { type: 'integer' }] },
+      path: { type: 'array', items: { $ref: '#/definitions/point' } },
+      labels: { type: 'object', additionalProperties: { type: 'string' } },
+      free: { type: 'object' },
+      child: { $ref: '#' }
+    }
+  })
+  const json = '{"at":"2026-01-01T00:00:00Z","n":1,"path":[{"x":0.5}],"labels":{"a":"b"},"free":{"z":1},"child":{}}'
+  expect(await read([schema, json])).toEqual({
+    types: [
+      'at TIMESTAMP',
+      'n BIGINT',
+      'path STRUCT("x" DOUBLE)[]',
+      'labels MAP(VARCHAR, VARCHAR)',
+      'free JSON',
+      'child JSON'
+    ],
+    rows: [`${json.slice(0, -1)},"_error":null}`]
+  })
+})
+
+test('a schema that is not a record gives the column value', async () => {
+  expect(await read([source('AVRO', '"string"'), '"a"'])).toEqual({
+    types: ['value VARCHAR'],
+    rows: ['{"value":"a","_error":null}']
+  })
+})
+
+test('the declared columns of a query can read its output', async () => {
+  const select = `SELECT 1::TINYINT a, 1.25 b, 5::HUGEINT c, INTERVAL 1 DAY d, now() e, row(1, 'x') f, map {1: [now()]} g, uuid() h, 'a'::BLOB i, NULL j, {'k': 'nan'::FLOAT} k, 100::DECIMAL(10, 2) l, 0.0001::DECIMAL(9, 8) m`
+  const columns = await db.columnsOf(select)
+  const rows = (await db.rows<[string]>(`SELECT ${jsonObjectOf(columns)} FROM (${select})`)).flat()
+  expect(parsed(await load(db, declaredColumns(columns), rows))).toEqual([{ ...parsed(rows)[0], _error: null }])
+})

@@ -1,0 +1,139 @@
+import { once } from 'node:events'
+import { readdir } from 'node:fs/promises'
+import type { IncomingMessage } from 'node:http'
+import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { http, openHttp, urlOf } from '../support/http.ts'
+import { withAdmin } from '../support/kafka.ts'
+import { until } from '../support/until.ts'
+import { queryProcesses } from './support/query-processes.ts'
+import { responseOf, sql, trySql } from './support/sql.ts'
+import { fillTopic, kafkaOf, produce } from './support/topics.ts'
+
+const MIB = 1024 ** 2
+const RECORDS = 60_000
+const ENDLESS = 'SELECT count(*) FROM range(1000000000000000) WHERE hash(range) = 1'
+/** Broker 1 has the default limits. */
+const settings = [
+  {},
+  {
+    'sql.query.max.bytes': `${8 * MIB}`,
+    'sql.query.memory.max.bytes': `${256 * MIB}`,
+    'sql.max.concurrent.queries': '1'
+  },
+  { 'sql.query.timeout.ms': '1000', 'console.read.only': 'true' }
+]
+let cluster: TestCluster
+
+beforeAll(async () => {
+  cluster = await startTestCluster({ settings: ({ id }) => settings[id - 1]! })
+  const messages = Array.from({ length: RECORDS }, (_, n) => ({
+    partition: n % 3,
+    value: JSON.stringify({ n, text: 'x'.repeat(500) })
+  }))
+  await fillTopic(cluster, 'big', [], { partitions: 3 })
+  await produce(cluster, 'big', messages, 1500)
+})
+afterAll(() => cluster.dispose())
+
+const start = (statement: string, broker = 1) => openHttp(`${urlOf(cluster, broker)}/v1/sql`, { body: statement })
+const finish = async (response: IncomingMessage) => responseOf(response.statusCode!, await text(response))
+const metrics = async (broker: number) => (await http(`${urlOf(cluster, broker)}/metrics`)).text
+const spills = (broker: number) => readdir(join(cluster.layout.brokers[broker - 1]!.dataFolder, 'cache/sql'))
+
+describe('limits', () => {
+  test('sql.query.max.bytes: limits what a query reads, and its temporary files', async () => {
+    const broker = 2
+    expect((await trySql(cluster, 'SELECT count(*) FROM big', { broker })).error).toMatchObject({
+      kind: 'limit',
+      message: expect.stringMatching(/read more than 8.0 MiB.*sql.query.max.bytes/)
+    })
+    expect((await sql(cluster, 'SELECT count(*) FROM big WHERE _offset < 1000', { broker })).rows).toEqual([[3000]])
+    const { error } = await trySql(
+      cluster,
+      "SELECT md5(range::VARCHAR) || repeat('x', 1000) FROM range(5000000) ORDER BY 1 OFFSET 4999999",
+      { broker }
+    )
+    expect(error?.message).toContain('16.0 MiB of temporary files')
+    expect(await spills(broker)).toEqual([])
+  })
+
+  test('sql.query.memory.max.bytes: ends a query whose memory DuckDB does not count', async () => {
+    const { error } = await trySql(cluster, 'SELECT list_sum(range(500000000))', { broker: 2 })
+    expect(error).toMatchObject({
+      kind: 'limit',
+      message: expect.stringMatching(/256.0 MiB.*sql.query.memory.max.bytes/)
+    })
+    expect((await sql(cluster, 'SELECT 1', { broker: 2 })).rows).toEqual([[1]])
+  })
+
+  test('sql.query.timeout.ms: ends an endless query', async () => {
+    expect((await trySql(cluster, ENDLESS, { broker: 3 })).error).toMatchObject({
+      kind: 'limit',
+      message: expect.stringContaining('sql.query.timeout.ms')
+    })
+    expect(await queryProcesses(cluster, 3)).toEqual([])
+  })
+
+  test('sql.max.concurrent.queries: refuses another query until the client of the first one disconnects', async () => {
+    const first = await start(ENDLESS, 2)
+    const [lines] = (await once(first, 'data')) as [Buffer]
+    expect(lines.toString()).toMatch(/^{"columns".*\n{"progress"/)
+    expect((await trySql(cluster, 'SELECT 1', { broker: 2 })).error?.message).toContain('sql.max.concurrent.queries')
+    expect(await metrics(2)).toContain('gregor_sql_running_queries 1')
+    first.destroy()
+    await until('the query is cancelled', async () =>
+      (await metrics(2)).includes('gregor_sql_statements_total{result="cancelled"} 1')
+    )
+    expect(await queryProcesses(cluster, 2)).toEqual([])
+    expect((await sql(cluster, 'SELECT 1', { broker: 2 })).rows).toEqual([[1]])
+  })
+
+  test('a sort that exceeds the memory spills, and its files are removed', async () => {
+    const sorted = "SELECT md5(range::VARCHAR) || repeat('x', 1000) FROM range(400000) ORDER BY 1 OFFSET 399999"
+    const running = sql(cluster, sorted)
+    await until('the query spills', async () => (await spills(1).catch(() => [])).length > 0)
+    expect((await running).rows).toHaveLength(1)
+    expect(await spills(1)).toEqual([])
+  })
+
+  test('a read-only broker refuses changes, and still parses queries', async () => {
+    const refusal = { status: 403, error: { message: expect.stringContaining('console.read.only') } }
+    expect(await trySql(cluster, '/* new */ create STREAM s AS FROM big', { broker: 3 })).toMatchObject(refusal)
+    // This broker's time limit may be too short for a process to start.
+    expect((await trySql(cluster, 'SELECT 1', { broker: 3 })).status).not.toBe(403)
+  })
+})
+
+// The client does not read the response at first, which holds the scan in its middle.
+describe('during a scan', () => {
+  test('new records are not read, and deleted ones are reported', async () => {
+    await fillTopic(cluster, 'expiring', [])
+    await produce(
+      cluster,
+      'expiring',
+      Array.from({ length: 40_000 }, () => ({ value: 'x'.repeat(1000) })),
+      500
+    )
+    const response = await start('SELECT _offset, value FROM expiring')
+    await produce(cluster, 'expiring', [{ value: 'late' }])
+    await withAdmin(kafkaOf(cluster), async (admin) => {
+      await admin.fetchTopicOffsets('expiring')
+      await admin.deleteTopicRecords({ topic: 'expiring', partitions: [{ partition: 0, offset: '39990' }] })
+    })
+    const { rows, end } = await finish(response)
+    const [, firstDeleted] = /^Offsets (\d+) to 39989 of expiring-0 were deleted/.exec(end!.warnings[0]!)!
+    expect(rows).toHaveLength(Number(firstDeleted) + 10)
+    expect(rows.at(-1)![0]).toBe(39_999)
+  })
+
+  test('a broker that dies loses or repeats no row', async () => {
+    const response = await start('FROM big')
+    await killBroker(cluster, 3)
+    const { rows, end } = await finish(response)
+    expect(end).toMatchObject({ rows: RECORDS, warnings: [] })
+    expect(new Set(rows.map(([n]) => n)).size).toBe(RECORDS)
+  })
+})
