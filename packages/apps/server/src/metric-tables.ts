@@ -2,6 +2,7 @@ import { brokerMetrics } from '@gregor/kafka-api'
 import { controllerMetrics } from '@gregor/controller'
 import { groupCoordinatorMetrics, shareCoordinatorMetrics, transactionCoordinatorMetrics } from '@gregor/coordinator'
 import { httpMetrics } from '@gregor/http/metrics'
+import { jobMetrics } from '@gregor/jobs/metrics'
 import { linkMetrics } from '@gregor/link/metric-table'
 import { logMetrics } from '@gregor/log'
 import { replicationMetrics } from '@gregor/replication'
@@ -17,6 +18,7 @@ export const metricTables = [
   controllerMetrics,
   groupCoordinatorMetrics,
   httpMetrics,
+  jobMetrics,
   linkMetrics,
   logMetrics,
   processMetrics,

@@ -60,9 +60,9 @@ export const features: readonly Feature[] = [
   {
     name: 'gregor.version',
     minLevel: 1,
-    maxLevel: 4,
+    maxLevel: 5,
     firstLevel: 1,
-    adds: { 2: 'move partitions', 3: 'keep records in a bucket', 4: 'link clusters and span sites' }
+    adds: { 2: 'move partitions', 3: 'keep records in a bucket', 4: 'link clusters and span sites', 5: 'run jobs' }
   },
   /** Consumer groups, KIP-848. */
   { name: 'group.version', minLevel: 0, maxLevel: 1, firstLevel: 1, fixed: true },

@@ -61,3 +61,4 @@ export {
 export * from './balance/index.ts'
 export * from './tier/index.ts'
 export * from './links/index.ts'
+export * from './jobs.ts'

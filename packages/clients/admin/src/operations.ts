@@ -14,6 +14,7 @@ import { describeHistory } from './groups/history.ts'
 import { listGroups } from './groups/list.ts'
 import { resetOffsets } from './groups/reset-offsets.ts'
 import { checkHealth } from './health/doctor.ts'
+import { deleteJob, describeJob, listJobs, pauseJob, restartJob, resumeJob } from './jobs/operations.ts'
 import { failOverLink, promoteLink, reverseLink } from './links/change-sides.ts'
 import { acknowledgeIncidents, createLink, deleteLink, pauseLink, resumeLink } from './links/manage.ts'
 import { describeLinks } from './links/status.ts'
@@ -53,6 +54,7 @@ export const operations: readonly Operation[] = [
   [promoteLink, failOverLink, reverseLink],
   [listGroups, describeGroup, describeHistory, resetOffsets, deleteOffsets, deleteGroup],
   [setUpQueue, enableQueues, listDeadLetters],
+  [listJobs, describeJob, pauseJob, resumeJob, restartJob, deleteJob],
   [listBrokers, drainBroker, previewDrain, describeDrain, undrainBroker, removeBroker, previewRemoval, acceptLoss],
   [describeQuorum, addVoter, removeVoter],
   [describeBalance, startReassignment, cancelReassignment],

@@ -36,6 +36,8 @@ export interface HttpNode {
   readonly memory: BrokerMemory
   /** The caller that represents the broker itself. It has all permissions. */
   readonly self: Caller
+  /** Returns the caller for a job's requests. It has the owner's permissions, and can use the job's own resources. */
+  actForJob(job: { readonly owner: string; readonly ownerAddress: string }, jobResources: readonly string[]): Caller
   /** Aborts when the node starts to shut down. */
   readonly stopping: AbortSignal
   /** Returns the state of a `Part`, which is opened on first use. */

@@ -12,3 +12,13 @@ export interface JobDefinition<Config = unknown> {
   readonly taskCount: number
   readonly config: Config
 }
+
+/** A job with the fields that only the runner uses. */
+export interface StoredJob<Config = unknown> extends JobDefinition<Config> {
+  /** A random value that is new after each change. */
+  readonly revision: string
+  /** The address from which the owner defined the job. ACLs for hosts apply to this address. */
+  readonly ownerAddress: string
+  /** The leader of this partition of the jobs topic runs the job. */
+  readonly partition: number
+}

@@ -24,6 +24,8 @@ export interface TaskContext<Config = unknown> extends ChildContext {
   readonly stateTopic: string
   /** Creates `stateTopic` unless it exists. The topic is compacted and has one partition. */
   readonly createStateTopic: () => Promise<void>
+  /** The broker kills the process if its resident memory exceeds this size. */
+  readonly memoryBytes: number
   /** A cache directory that outlives the process. The runner removes it when the job is deleted. */
   readonly directory: string
   /** The job's state is `starting` until each task has reported. */

@@ -183,7 +183,7 @@ async function startOnDirectories(
   }
   const running = node
   const migrationCheck = migration?.start(running)
-  const started = new RunningServices(services, { node: running, metrics })
+  const started = new RunningServices(services, { node: running, metrics, logger })
   const listeners = [...tls.clients.values(), ...(tls.peers === undefined ? [] : [tls.peers.tls])]
   const certificates = watchCertificates(listeners, nodeScheduler)
   followStores({ config, tls, metadata: running.controller, logger })

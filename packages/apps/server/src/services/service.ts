@@ -1,3 +1,4 @@
+import type { Logger } from '@gregor/base'
 import type { Route } from '@gregor/http'
 import type { Wiring } from '../http/wiring.ts'
 import type { PrometheusMetrics } from '../io/prometheus.ts'
@@ -7,6 +8,7 @@ export interface ServiceContext {
   /** The node has opened its logs, but may not be serving clients yet. */
   readonly node: RunningNode
   readonly metrics: PrometheusMetrics
+  readonly logger: Logger
 }
 
 /** A feature that runs on top of a broker, such as the schema registry or the console. */

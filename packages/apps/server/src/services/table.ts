@@ -1,4 +1,5 @@
 import { Recorder } from '../io/recorder.ts'
+import { NodeJobs } from './node-jobs.ts'
 import type { Service } from './service.ts'
 
 export const consoleService: Service<Recorder> = {
@@ -8,6 +9,14 @@ export const consoleService: Service<Recorder> = {
   operations: async (wiring) => (await import('../http/console-routes.ts')).routes(wiring),
   start: ({ node, metrics }) => new Recorder(node, metrics),
   stop: (recorder) => recorder.stop()
+}
+
+const jobsService: Service<NodeJobs> = {
+  title: 'Jobs',
+  introduction: 'These paths serve `gregor jobs`. Programs should use the [admin API](admin-api.md) instead.',
+  operations: async () => (await import('../http/job-routes.ts')).routes,
+  start: (context) => new NodeJobs(context),
+  stop: (jobs) => jobs.stop()
 }
 
 /** All of a broker's services, in startup order. To add a service, just add a row here. */
@@ -41,5 +50,6 @@ export const services: readonly Service[] = [
     introduction: 'The [schema registry guide](../develop/schema-registry.md) has examples.',
     operations: async () => (await import('@gregor/registry')).registryRoutes
   },
+  jobsService,
   consoleService
 ]

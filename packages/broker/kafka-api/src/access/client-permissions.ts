@@ -11,6 +11,8 @@ const DECISIONS_MAX = 1000
 /** The interval at which a permission is recorded as used, for as long as a connection keeps using it. */
 const RECORD_EVERY_MS = 60_000
 
+const reservedText = 'The name is reserved for jobs, so only super.users can use it'
+
 interface ClientPermissionsOptions {
   readonly rules: AclRules
   readonly audit: AuditLog
@@ -86,9 +88,10 @@ export class ClientPermissions {
   /** Builds the error for a missing permission. `name` is the resource as the client identified it. */
   refusal(permission: Permission, name = clusterResourceName): Failure {
     const what = permission.resource === 'cluster' ? 'the cluster' : `${resourceWords[permission.resource]} ${name}`
+    const isReserved = this.#decide(permission, name).rule === 'reserved for jobs'
     return {
       errorCode: permission.errorCode,
-      errorMessage: `${this.principal} does not have ${permission.name} permission on ${what}. An administrator can grant it with kafka-acls`
+      errorMessage: `${this.principal} does not have ${permission.name} permission on ${what}. ${isReserved ? reservedText : 'An administrator can grant it with kafka-acls'}`
     }
   }
 
@@ -107,13 +110,15 @@ export class ClientPermissions {
   }
 
   #decide(permission: Permission, name: string): AclDecision {
-    return this.rules.decide({ principal: this.principal, host: this.#host }, permission, name)
+    const { jobResources } = this.#connection
+    return this.rules.decide({ principal: this.principal, host: this.#host, jobResources }, permission, name)
   }
 
   #logDenial(permission: Permission, name: string, { rule }: AclDecision): void {
     const { principal } = this
     const resource = `${permission.resource} ${name}`
-    const remedy = typeof rule === 'string' ? allowCommand(principal, permission, name) : denyingText(rule)
+    const allowing = rule === 'reserved for jobs' ? reservedText : allowCommand(principal, permission, name)
+    const remedy = typeof rule === 'string' ? allowing : denyingText(rule)
     this.#audit.refused(
       `${principal} ${permission.name} ${resource}`,
       { ...actor(this.#connection), principal, operation: permission.name, resource },

@@ -233,7 +233,7 @@ function planAppend(ports: Ports, request: ProduceRequest, { apiVersion: version
   const topics = request.topicData.map(({ name, topicId, partitionData }) => {
     const reference: TopicReference = version >= 13 ? { id: topicId } : { name }
     const topic = findTopic(ports.metadata.image, reference)
-    const guard = topic && ports.topicGuards.of(topic, connection.principal)
+    const guard = topic && ports.topicGuards.of(topic, connection.principal, connection.jobResources)
     const targets = partitionData.map((data) =>
       targetOf(data, {
         topic,

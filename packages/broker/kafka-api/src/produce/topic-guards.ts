@@ -28,12 +28,13 @@ export class TopicGuards {
     })
   }
 
-  /** Returns the guard for a principal. Super users bypass topic protection. Brokers are never checked. */
-  of(topic: TopicImage, principal: string): TopicGuard {
+  /** Returns the guard for a principal. Super users and the topic's job bypass protection. Brokers are never checked. */
+  of(topic: TopicImage, principal: string, jobResources?: readonly string[]): TopicGuard {
     let guard = this.#known.get(topic)
     if (guard === undefined) this.#known.set(topic, (guard = this.#read(topic)))
     if (guard === unguarded || principal === brokerPrincipal) return unguarded
-    return this.#superUsers.has(principal) ? { ...guard, isProtected: false } : guard
+    const isExempt = this.#superUsers.has(principal) || jobResources?.includes(topic.name) === true
+    return isExempt ? { ...guard, isProtected: false } : guard
   }
 
   /** Returns an error if the topic is protected and this client is not allowed to change it. */

@@ -11,6 +11,8 @@ export interface ClientConnection {
   readonly remotePort: number
   /** The principal in Kafka's format (type and name). On a SASL listener, it changes when the client logs in. */
   readonly principal: string
+  /** Set if the client is a job's process: the names of the job's state topic, group and transactional ids. */
+  readonly jobResources?: readonly string[]
   /** Undefined if the listener does not use SASL. */
   readonly sasl?: SaslSession | undefined
   /** True if a response may contain placeholders, each of which stands for a `FileSlice`. */

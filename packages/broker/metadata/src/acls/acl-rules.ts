@@ -1,5 +1,14 @@
 import { entryOf } from '../entry-of.ts'
-import { type Acl, AclOperation, AclPatternType, AclPermission, wildcard, wildcardPrincipal } from './acl.ts'
+import { isJobResource } from '../jobs.ts'
+import {
+  type Acl,
+  AclOperation,
+  AclPatternType,
+  AclPermission,
+  AclResourceType,
+  wildcard,
+  wildcardPrincipal
+} from './acl.ts'
 import { hostMatcher } from './host-pattern.ts'
 
 /** The authorizer settings that apply in addition to the ACLs. */
@@ -20,6 +29,8 @@ export interface Actor {
   readonly principal: string
   /** The client's normalized address. */
   readonly host: string
+  /** Set if the client is a job's process: the names of the job's state topic, group and transactional ids. */
+  readonly jobResources?: readonly string[] | undefined
 }
 
 export interface Action {
@@ -28,7 +39,7 @@ export interface Action {
 }
 
 /** The rule that determined whether the request is allowed. It is an ACL, or a default if no ACL applied. */
-type DecidingRule = Acl | 'super user' | 'no ACL is about the resource' | 'no ACL allows it'
+type DecidingRule = Acl | 'super user' | 'no ACL is about the resource' | 'no ACL allows it' | 'reserved for jobs'
 
 export interface AclDecision {
   readonly allowed: boolean
@@ -42,6 +53,18 @@ interface Rule extends Acl {
 
 /** The ACLs of one pattern, by principal. */
 type Rules = ReadonlyMap<string, readonly Rule[]>
+
+/**
+ * ACLs can only allow describing the resources of jobs. Otherwise a wildcard ACL would let a user read another user's
+ * data from a job's state, or store a job with another owner.
+ */
+const jobResourceTypes = new Set<number>([
+  AclResourceType.topic,
+  AclResourceType.group,
+  AclResourceType.transactionalId
+])
+const describing = new Set<number>([AclOperation.describe, AclOperation.describeConfigs])
+const jobOperations = new Set<number>([AclOperation.read, AclOperation.write, ...describing])
 
 class TypeRules {
   readonly literal = new Map<string, Map<string, Rule[]>>()
@@ -89,6 +112,10 @@ export class AclRules {
 
   decide(actor: Actor, action: Action, resourceName: string): AclDecision {
     if (this.#defaults.superUsers.has(actor.principal)) return { allowed: true, rule: 'super user' }
+    if (isJobResource(resourceName) && jobResourceTypes.has(action.resourceType)) {
+      const allowed = actor.jobResources?.includes(resourceName) === true && jobOperations.has(action.operation)
+      if (allowed || !describing.has(action.operation)) return { allowed, rule: 'reserved for jobs' }
+    }
     let isCovered = false
     let allow: Rule | undefined
     for (const rules of this.#types.get(action.resourceType)?.covering(resourceName) ?? []) {

@@ -31,11 +31,11 @@ export interface BalancePartition {
   /** Average bytes written per second. */
   readonly rate: number
   /**
-   * The reason why the partition must not be moved: it is already being moved, an operator assigned it recently, or one
-   * of its brokers is down or has just started. Unless the partition is being moved, its replicas are moved anyway if
-   * their broker is leaving the cluster.
+   * The reason why the partition must not be moved: it is already being moved, an operator assigned it recently, its
+   * leader runs jobs, or one of its brokers is down or has just started. Unless the partition is being moved, its
+   * replicas are moved anyway if their broker is leaving the cluster.
    */
-  readonly pinned: 'moving' | 'by hand' | 'unsettled' | undefined
+  readonly pinned: 'moving' | 'by hand' | 'runs jobs' | 'unsettled' | undefined
   /** The topic's `min.insync.racks`. No move leaves the replicas in fewer sites than this. */
   readonly minSites?: number
   /** Ranks the brokers by the topic's `gregor.leader.racks`, if the topic has such a preference. Lower is better. */

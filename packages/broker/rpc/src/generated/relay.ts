@@ -124,6 +124,8 @@ export interface RelayedClient {
   /** The Kafka listener whose rules admitted the client. */
   readonly listener: string
   readonly clientId: string
+  /** The names of the topics, groups and transactional ids that belong to the job that sends the requests. */
+  readonly jobResources: readonly string[]
 }
 export interface RelayedClientInput {
   readonly principal?: string | undefined
@@ -131,6 +133,7 @@ export interface RelayedClientInput {
   readonly remotePort?: number | undefined
   readonly listener?: string | undefined
   readonly clientId?: string | undefined
+  readonly jobResources?: readonly string[] | undefined
 }
 function sizeRelayedClient(message: RelayedClientInput): number {
   let size = 0
@@ -139,6 +142,7 @@ function sizeRelayedClient(message: RelayedClientInput): number {
   if (message.remotePort !== undefined && message.remotePort !== 0) size += 1 + sizeUint32(message.remotePort)
   if (message.listener !== undefined && message.listener !== '') size += 1 + sizeString(message.listener)
   if (message.clientId !== undefined && message.clientId !== '') size += 1 + sizeString(message.clientId)
+  for (const one of message.jobResources ?? []) size += 1 + sizeString(one)
   return size
 }
 function writeRelayedClient(message: RelayedClientInput, writer: WireWriter): void {
@@ -157,6 +161,9 @@ function writeRelayedClient(message: RelayedClientInput, writer: WireWriter): vo
   if (message.clientId !== undefined && message.clientId !== '') {
     writer.uint32(42).string(message.clientId)
   }
+  for (const one of message.jobResources ?? []) {
+    writer.uint32(50).string(one)
+  }
 }
 function readRelayedClient(reader: Reader, end: number): RelayedClient {
   let principal = ''
@@ -164,6 +171,7 @@ function readRelayedClient(reader: Reader, end: number): RelayedClient {
   let remotePort = 0
   let listener = ''
   let clientId = ''
+  const jobResources: string[] = []
   while (reader.pos < end) {
     const tag = reader.tag()
     switch (tag) {
@@ -182,12 +190,15 @@ function readRelayedClient(reader: Reader, end: number): RelayedClient {
       case 42:
         clientId = reader.string()
         break
+      case 50:
+        jobResources.push(reader.string())
+        break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { principal, remoteAddress, remotePort, listener, clientId }
+  return { principal, remoteAddress, remotePort, listener, clientId, jobResources }
 }
 export const RelayedClient: Codec<RelayedClient, RelayedClientInput> = codec({ size: sizeRelayedClient, write: writeRelayedClient, read: readRelayedClient })
 

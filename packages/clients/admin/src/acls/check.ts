@@ -19,7 +19,16 @@ export const checkAccess = operation({
   result: s.object({
     allowed: s.boolean(),
     rule: s.union(
-      [s.oneOf(['no authorizer', 'super user', 'no ACL is about the resource', 'no ACL allows it']), aclEntry],
+      [
+        s.oneOf([
+          'no authorizer',
+          'super user',
+          'no ACL is about the resource',
+          'no ACL allows it',
+          'reserved for jobs'
+        ]),
+        aclEntry
+      ],
       'The ACL that determined the result. If there is no such ACL, this is the reason for the result.'
     )
   }),
@@ -47,6 +56,8 @@ export function reasonOf({ rule }: Pick<AclDecision, 'rule'>): string {
   switch (rule) {
     case 'super user':
       return `The principal is listed in ${superUsers}.`
+    case 'reserved for jobs':
+      return `The resource is reserved for jobs. Only ${superUsers} and the job itself can use it.`
     case 'no ACL is about the resource':
       return `No ACL applies to this resource, and ${openByDefault} is true.`
     case 'no ACL allows it':

@@ -1,4 +1,4 @@
-import { isInternalTopic, type Link } from '@gregor/metadata'
+import { isInternalTopic, isJobResource, type Link } from '@gregor/metadata'
 
 export const schemasTopic = '_schemas'
 export const DIVERGED_SUFFIX = '.diverged'
@@ -27,6 +27,12 @@ function containsInOrder(name: string, parts: readonly string[]): boolean {
   return name.length - last.length >= position && name.endsWith(last)
 }
 
+/** Returns a test for whether the link copies a group's offsets. Jobs are not copied, so neither are their groups. */
+export function groupMatcher({ groups }: Pick<Link, 'groups'>): (name: string) => boolean {
+  const isIncluded = nameMatcher(groups)
+  return (name) => isIncluded(name) && !isJobResource(name)
+}
+
 type Selection = Pick<Link, 'topics' | 'excludedTopics' | 'schemas'>
 
 /** Returns a test for whether the link copies a topic. The link's `schemas` setting alone decides about `_schemas`. */
@@ -38,7 +44,12 @@ export function topicMatcher({ topics, excludedTopics, schemas }: Selection): (n
   return (name) =>
     name === schemasTopic
       ? schemas === 'topic'
-      : isIncluded(name) && !isExcluded(name) && !isInternalTopic(name) && !vendorTopic.test(name) && !isDiverged(name)
+      : isIncluded(name) &&
+        !isExcluded(name) &&
+        !isInternalTopic(name) &&
+        !isJobResource(name) &&
+        !vendorTopic.test(name) &&
+        !isDiverged(name)
 }
 
 /** Selects the topics that a link copies from the topics of a Metadata response. */

@@ -5,6 +5,8 @@ export interface Client {
   /** The Kafka listener whose security settings were used to accept the client. */
   readonly listener: string
   readonly clientId: string
+  /** Set if the client is a job's process. */
+  readonly jobResources?: readonly string[]
 }
 
 /** A Kafka protocol connection without a socket. Its frames have no size prefix. */

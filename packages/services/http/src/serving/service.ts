@@ -23,7 +23,7 @@ import { Parts, stops } from './parts.ts'
 import { type Match, Router, unknownPath } from './router.ts'
 
 export interface HttpServiceOptions {
-  readonly node: Omit<HttpNode, 'self' | 'stopping' | 'part' | 'authorizer' | 'memory'>
+  readonly node: Omit<HttpNode, 'self' | 'actForJob' | 'stopping' | 'part' | 'authorizer' | 'memory'>
   readonly broker: BrokerInside
   readonly listeners: readonly KafkaListener[]
   /** Returns the reason why the node is not serving Kafka clients, or undefined if it is. */
@@ -68,6 +68,8 @@ export class HttpService {
       authorizer: broker.authorizer,
       memory: broker.memory,
       self: this.#callers.of(self),
+      actForJob: ({ owner, ownerAddress }, jobResources) =>
+        this.#callers.of({ ...self, principal: owner, remoteAddress: ownerAddress, jobResources }),
       stopping: this.#stop.signal,
       part: (part) => this.#parts.of(part, this.node)
     }

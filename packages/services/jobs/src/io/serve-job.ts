@@ -8,6 +8,7 @@ export function serveJob<Config>(run: RunTask<Config>): void {
   const stop = new AbortController()
   const bridge = connectToBroker({
     run: (start: JobStart): Promise<void> => runTasks(start, { run: run as RunTask, bridge, stop }),
-    stop: () => stop.abort()
+    stop: () => stop.abort(),
+    ping: () => {}
   })
 }

@@ -16,7 +16,8 @@ export async function runTasks({ job, tasks }: JobStart, { run, bridge, stop }: 
         ...context,
         ...names,
         job,
-        report: (report) => void context.call('report', { ...report, task: names.task } satisfies ReportCall),
+        report: (report) =>
+          void context.call('report', { ...report, task: names.task } satisfies ReportCall).catch(() => {}),
         createStateTopic: async () => void (await context.call('createStateTopic'))
       })
       if (!stop.signal.aborted) throw new Error(`Task ${names.task} ended although it was not asked to stop.`)

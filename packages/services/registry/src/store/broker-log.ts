@@ -1,51 +1,23 @@
-import { asError } from '@gregor/base'
-import { responseText, logPlace } from '@gregor/client'
-import type { HttpNode } from '@gregor/http'
-import { isReadOnly, mirrorOf } from '@gregor/metadata'
-import {
-  type AbortedTransaction,
-  createAbortedFilter,
-  type Api,
-  batchesOf,
-  buildRecordBatch,
-  ErrorCode,
-  errorInfo,
-  hasValidCrc,
-  isControl,
-  prepareZstd,
-  recordsOf
-} from '@gregor/protocol'
-import { FetchApi } from '@gregor/protocol/messages/fetch'
-import { ListOffsetsApi } from '@gregor/protocol/messages/list-offsets'
-import { ProduceApi } from '@gregor/protocol/messages/produce'
+import { BrokerPartitionLog, type HttpNode } from '@gregor/http'
+import { ErrorCode, errorInfo } from '@gregor/protocol'
 import { errors } from '../core/errors.ts'
-import type { StoreRecord } from '../core/records.ts'
-import type { LoggedRecord } from '../core/state.ts'
-import { isSameTerm, type SchemasLog, schemasTopic, type Term, Unavailable } from './schemas-log.ts'
+import { type SchemasLog, schemasTopic, type Term, Unavailable } from './schemas-log.ts'
 import { claimTopic, createTopic, topicExists } from './topic-admin.ts'
 
-const LIST_OFFSETS_VERSION = 7
-/** The first Produce and Fetch version that identifies topics by id. */
-const TOPIC_IDS_VERSION = 13
-const asConsumer = { replicaId: -1, isolationLevel: 1 }
-const RESPONSE_TIMEOUT_MS = 3000
-const APPEND_MS = 10_000
-const FETCH_BYTES = 256 * 1024
-const DECOMPRESSED_BYTES_MAX = 64 * 1024 * 1024
-
-/** Accesses `_schemas` through inter-broker requests, which do not compete with producers for request memory. */
-export class BrokerLog implements SchemasLog {
+export class BrokerLog extends BrokerPartitionLog implements SchemasLog {
   readonly #node: HttpNode
 
   constructor(node: HttpNode) {
+    super(node, { topic: schemasTopic, appendError })
     this.#node = node
   }
 
-  async term(): Promise<Term | undefined> {
+  override async term(): Promise<Term | undefined> {
+    const known = await super.term()
     // Another broker may have created the topic a moment ago.
-    if (this.#knownTerm() === undefined && !(await topicExists(this.#node))) return undefined
-    const term = this.#knownTerm()
-    if (term === undefined || term.leader < 0) throw new Unavailable('it has no leader')
+    if (known !== undefined || !(await topicExists(this.#node))) return known
+    const term = await super.term()
+    if (term === undefined) throw new Unavailable('it has no leader')
     return term
   }
 
@@ -56,120 +28,6 @@ export class BrokerLog implements SchemasLog {
   claim(): Promise<void> {
     return claimTopic(this.#node)
   }
-
-  end(term: Term): Promise<number> {
-    return this.#offsetAt(term, logPlace.latest)
-  }
-
-  async read(term: Term, offset: number, maxWaitMs: number): ReturnType<SchemasLog['read']> {
-    const partitions = [
-      { partition: 0, currentLeaderEpoch: term.epoch, fetchOffset: offset, partitionMaxBytes: FETCH_BYTES }
-    ]
-    const request = {
-      ...asConsumer,
-      maxWaitMs,
-      minBytes: 1,
-      maxBytes: FETCH_BYTES,
-      topics: [{ topicId: term.topicId, partitions }]
-    }
-    const { responses } = await this.#request(term, FetchApi, {
-      version: TOPIC_IDS_VERSION,
-      request,
-      deadlineMs: maxWaitMs + RESPONSE_TIMEOUT_MS
-    })
-    const response = responses[0]?.partitions[0]
-    if (response?.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
-      return { records: [], next: await this.#offsetAt(term, logPlace.earliest) }
-    }
-    const { records, abortedTransactions } = served(response)
-    if (records === null || records.length === 0) return { records: [], next: offset }
-    await prepareZstd()
-    const next = ([...batchesOf(records)].at(-1)?.lastOffset ?? -1) + 1
-    return { records: this.#recordsIn(records, offset, abortedTransactions ?? []), next }
-  }
-
-  async append(term: Term, records: readonly StoreRecord[]): Promise<number> {
-    const timestamp = this.#node.clock.wallMs()
-    const batch = buildRecordBatch({
-      records: records.map(({ key, value }) => ({
-        key: Buffer.from(key),
-        value: value === null ? null : Buffer.from(value),
-        timestamp
-      }))
-    })
-    const topicData = [{ topicId: term.topicId, partitionData: [{ index: 0, records: batch }] }]
-    const request = { transactionalId: null, acks: -1, timeoutMs: APPEND_MS, topicData }
-    // A local request reaches the partition in the same event-loop iteration, so the term cannot end in between.
-    if (!isSameTerm(this.#knownTerm(), term)) throw new Unavailable('its leader has changed')
-    const { responses } = await this.#request(term, ProduceApi, {
-      version: TOPIC_IDS_VERSION,
-      request,
-      deadlineMs: APPEND_MS
-    })
-    const { errorCode, errorMessage, baseOffset } = responses[0]!.partitionResponses[0]!
-    if (errorCode !== ErrorCode.NONE) throw appendError(errorCode, responseText(errorCode, errorMessage))
-    return baseOffset + records.length
-  }
-
-  #knownTerm(): Term | undefined {
-    const { image } = this.#node.metadata
-    const partition = image.topicByName(schemasTopic)?.partitions[0]
-    if (partition === undefined) return undefined
-    const { topicId, leader, leaderEpoch: epoch } = partition
-    return { topicId, leader, epoch, isMirror: isReadOnly(mirrorOf(image, topicId)) }
-  }
-
-  async #offsetAt(term: Term, timestamp: number): Promise<number> {
-    const partitions = [{ partitionIndex: 0, currentLeaderEpoch: term.epoch, timestamp }]
-    const request = { ...asConsumer, timeoutMs: RESPONSE_TIMEOUT_MS, topics: [{ name: schemasTopic, partitions }] }
-    const { topics } = await this.#request(term, ListOffsetsApi, {
-      version: LIST_OFFSETS_VERSION,
-      request,
-      deadlineMs: RESPONSE_TIMEOUT_MS
-    })
-    return served(topics[0]?.partitions[0]).offset
-  }
-
-  #request<Request, RequestInput, Response, ResponseInput>(
-    { leader }: Term,
-    api: Api<Request, RequestInput, Response, ResponseInput>,
-    call: { readonly version: number; readonly request: RequestInput; readonly deadlineMs: number }
-  ): Promise<Response> {
-    return this.#node.brokers.ask(leader, api, call).catch((cause: unknown) => {
-      throw new Unavailable(`its leader, broker ${leader}, did not respond (${asError(cause).message})`, { cause })
-    })
-  }
-
-  *#recordsIn(bytes: Buffer, from: number, aborted: readonly AbortedTransaction[]): Generator<LoggedRecord> {
-    const isAborted = createAbortedFilter(bytes, aborted)
-    for (const batch of batchesOf(bytes)) {
-      // Do not skip a corrupt batch. Skipping it would lose schemas that another replica still has, and the ids of
-      // those schemas would be reused.
-      if (!hasValidCrc(bytes, batch.position)) {
-        throw new Unavailable(`its record batch at offset ${batch.baseOffset} does not match its checksum`)
-      }
-      if (isAborted(batch) || isControl(batch.attributes)) continue
-      try {
-        for (const { key, value, offset, timestamp } of recordsOf(bytes, {
-          at: batch.position,
-          decompressedBytesMax: DECOMPRESSED_BYTES_MAX
-        })) {
-          if (offset >= from) yield { key: key?.toString() ?? '', value: value?.toString() ?? null, offset, timestamp }
-        }
-      } catch (error) {
-        const problem = asError(error).message
-        this.#node.logger.warn(
-          { offset: batch.baseOffset },
-          `the schema registry is skipping a batch of ${schemasTopic}: ${problem}`
-        )
-      }
-    }
-  }
-}
-
-function served<Output extends { readonly errorCode: number }>(response: Output | undefined): Output {
-  if (response?.errorCode === ErrorCode.NONE) return response
-  throw new Unavailable(responseText(response?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR))
 }
 
 function appendError(errorCode: number, problem: string): Error {

@@ -1,135 +1,14 @@
-import { asError, type Logger, pause, Semaphore, yieldToEventLoop } from '@gregor/base'
-import { type LoggedRecord, RegistryState } from '../core/state.ts'
-import type { Time } from './retry-unavailable.ts'
-import { type SchemasLog, schemasTopic, type Term, Unavailable } from './schemas-log.ts'
+import { LogReplica, type ReplicaPorts } from '@gregor/http'
+import { RegistryState } from '../core/state.ts'
+import { type SchemasLog, schemasTopic } from './schemas-log.ts'
 
-export interface ReaderPorts extends Time {
+export interface ReaderPorts extends ReplicaPorts {
   readonly log: SchemasLog
-  readonly logger: Logger
 }
-
-/** The state that results from applying all records before offset `next`. */
-interface Copy {
-  readonly topicId: string | undefined
-  readonly state: RegistryState
-  next: number
-  skipped: number
-  last?: LoggedRecord
-  isMirror?: boolean | undefined
-}
-
-const emptyCopy = (topicId?: string): Copy => ({ topicId, state: new RegistryState(), next: 0, skipped: 0 })
-
-const TAIL_WAIT_MS = 2000
-const TAIL_BACKOFF_MS = 250
-/**
- * A local copy is reloaded once it has been stale for this long, because compaction may have removed tombstones that
- * the copy has not read yet.
- */
-const STALE_AFTER_MS = 600_000
-const RECORDS_PER_YIELD = 100
-const WARNINGS_MAX = 20
 
 /** This broker's copy of the registry. It is loaded on first use. */
-export class StoreReader {
-  readonly #ports: ReaderPorts
-  readonly #oneAtATime = new Semaphore(1)
-  #copy = emptyCopy()
-  #caughtUpMs = 0
-  #waiting: Promise<Term | undefined> | undefined
-  #isTailing = false
-
+export class StoreReader extends LogReplica<RegistryState> {
   constructor(ports: ReaderPorts) {
-    this.#ports = ports
-  }
-
-  /** The current state, which may not include the latest changes. */
-  get state(): RegistryState {
-    return this.#copy.state
-  }
-
-  get position(): number {
-    return this.#copy.next
-  }
-
-  /** Reads all records that were acknowledged before this call. Callers can share a read that has not started yet. */
-  catchUp(): Promise<Term | undefined> {
-    this.#waiting ??= this.#oneAtATime.run(() => {
-      this.#waiting = undefined
-      return this.#round()
-    })
-    return this.#waiting
-  }
-
-  /**
-   * Keeps the local copy up to date in the background. This is needed because record validation cannot block while the
-   * copy catches up, and neither can requests that arrive during an election.
-   */
-  async #tail(): Promise<void> {
-    this.#isTailing = true
-    const { log, logger, scheduler, stopping } = this.#ports
-    while (!stopping.aborted) {
-      try {
-        const term = await this.catchUp()
-        if (term === undefined) break
-        await log.read(term, this.position, TAIL_WAIT_MS)
-      } catch (error) {
-        logger.debug({}, `${schemasTopic} cannot be read: ${asError(error).message}`)
-        await pause(scheduler, TAIL_BACKOFF_MS, stopping)
-      }
-    }
-    this.#isTailing = false
-  }
-
-  async #round(): Promise<Term | undefined> {
-    const { log, clock } = this.#ports
-    const term = await log.term()
-    if (term === undefined) {
-      this.#copy = emptyCopy()
-      return undefined
-    }
-    const end = await log.end(term)
-    const isValid = this.#mayContinue(term, end) && !(await this.#wasCut(term))
-    const copy = isValid ? this.#copy : emptyCopy(term.topicId)
-    while (copy.next < end) await this.#readMore(term, copy)
-    copy.isMirror = term.isMirror
-    this.#copy = copy
-    this.#caughtUpMs = clock.monotonicMs()
-    if (!this.#isTailing) void this.#tail()
-    return term
-  }
-
-  #mayContinue({ topicId }: Term, end: number): boolean {
-    if (topicId !== this.#copy.topicId || end < this.position) return false
-    return end === this.position || this.#ports.clock.monotonicMs() - this.#caughtUpMs < STALE_AFTER_MS
-  }
-
-  /** Checks that a mirror still has the record that was applied last. */
-  async #wasCut(term: Term): Promise<boolean> {
-    const { last, isMirror } = this.#copy
-    if (last === undefined || (term.isMirror !== true && isMirror !== true)) return false
-    const [found] = (await this.#ports.log.read(term, last.offset, 0)).records
-    return JSON.stringify(found) !== JSON.stringify(last)
-  }
-
-  async #readMore(term: Term, copy: Copy): Promise<void> {
-    const { log, logger } = this.#ports
-    const { records, next } = await log.read(term, copy.next, 0)
-    if (next <= copy.next) throw new Unavailable(`its leader returned no records at offset ${copy.next}`)
-    let count = 0
-    for (const record of records) {
-      const problem = copy.state.apply(record)
-      copy.last = record
-      if (problem !== undefined && copy.skipped++ < WARNINGS_MAX) {
-        logger.warn(
-          { offset: record.offset },
-          `the schema registry is skipping a record of ${schemasTopic}. ${problem}`
-        )
-      }
-      // Yield only while building a new copy. Requests read the current copy and must not see a partial change.
-      if (copy !== this.#copy && count++ % RECORDS_PER_YIELD === 0) await yieldToEventLoop(this.#ports)
-    }
-    copy.next = next
-    await yieldToEventLoop(this.#ports)
+    super(ports, { topic: schemasTopic, service: 'the schema registry', emptyState: () => new RegistryState() })
   }
 }

@@ -4,6 +4,7 @@ import { balanceKeys } from './broker/balance-keys.ts'
 import { delegationTokenKeys } from './broker/delegation-token-keys.ts'
 import { groupKeys } from './broker/group-keys.ts'
 import { ignoredKeys } from './broker/ignored-keys.ts'
+import { jobKeys } from './broker/job-keys.ts'
 import { linkKeys } from './broker/link-keys.ts'
 import { logKeys } from './broker/log-keys.ts'
 import { networkKeys } from './broker/network-keys.ts'
@@ -28,6 +29,7 @@ export const brokerKeys = {
   ...logKeys,
   ...tierKeys,
   ...linkKeys,
+  ...jobKeys,
   ...replicationKeys,
   ...balanceKeys,
   ...groupKeys,

@@ -24,6 +24,7 @@ import type {
   CreateTopicsRequest,
   CreateTopicsResponseInput
 } from '@gregor/protocol/messages/create-topics'
+import { jobsOfTopic } from '../job-topics.ts'
 import { type Operation, refusal, type Refusal, reject, REQUEST_RECORDS_MAX } from '../outcome.ts'
 import { sitesOfTopic } from '../sites/site-configs.ts'
 import { inSlices } from '../slices.ts'
@@ -92,6 +93,8 @@ function createTopic(state: ControllerState, topic: CreatableTopic, context: Top
   const { values, withoutEffect } = configs.value
   const tier = tierOfTopic(state, name, values)
   if (!tier.ok) return tier
+  const jobs = jobsOfTopic(state, name, values)
+  if (!jobs.ok) return jobs
   const isManual = topic.assignments.length > 0
   const rules = context.rulesOf(values)
   const assignment = isManual ? manual(state, topic, rules) : automatic(state, topic, context, rules)
@@ -102,6 +105,8 @@ function createTopic(state: ControllerState, topic: CreatableTopic, context: Top
   const records = [
     ...tier.value,
     ...sites.value,
+    // This comes last, because the records above may raise gregor.version to a lower level.
+    ...jobs.value,
     { type: 'topic' as const, topicId, name },
     ...assignment.value.map((replicas, partition) => newPartition(state, { topicId, partition, replicas })),
     ...configRecords(name, values),

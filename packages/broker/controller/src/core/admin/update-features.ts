@@ -17,6 +17,7 @@ import type {
   UpdateFeaturesResponseInput
 } from '@gregor/protocol/messages/update-features'
 import { findBlocker, whyLevelIsFinal, whyLogsAreUnreadable } from '../feature-levels.ts'
+import { whyJobsLevelIsFixed } from '../job-topics.ts'
 import { whatNeedsLinks } from '../links/link-rules.ts'
 import type { Outcome } from '../outcome.ts'
 import { SITES_LEVEL, whatNeedsSites } from '../sites/site-configs.ts'
@@ -100,6 +101,8 @@ function changeOf(state: ControllerState, update: FeatureUpdateKey): readonly Me
   if (feature === gregorVersion && level < 2 && state.image.reassignments.size > 0) {
     return 'Partition reassignments are in progress, which that version does not support. Wait for them to finish, or cancel them.'
   }
+  const ofJobs = feature === gregorVersion ? whyJobsLevelIsFixed(state, level) : undefined
+  if (ofJobs !== undefined) return ofJobs
   const needed = feature === gregorVersion && level < TIER_LEVEL ? whatNeedsTier(state) : undefined
   if (needed !== undefined) return needed
   const linked = feature === gregorVersion && level < LINK_LEVEL ? whatNeedsLinks(state) : undefined

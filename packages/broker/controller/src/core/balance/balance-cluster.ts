@@ -7,6 +7,7 @@ import {
   type BrokerRegistration,
   handPlaced,
   hostOf,
+  jobsTopic,
   removingReplicas
 } from '@gregor/metadata'
 import { isDraining } from '../draining.ts'
@@ -121,7 +122,8 @@ function* partitionsOf(
     const leaderRank = leaderRankOf(image, rules(topic))
     for (const { partition, replicas } of partitions) {
       const moving = image.reassignment(topicId, partition)
-      const pinned = moving !== undefined ? 'moving' : isByHand(partition) ? 'by hand' : undefined
+      const placed = topic === jobsTopic ? 'runs jobs' : isByHand(partition) ? 'by hand' : undefined
+      const pinned = moving === undefined ? placed : 'moving'
       const load = loads.partition(topic, partition)
       yield { topicId, topic, partition, replicas: moving?.target ?? replicas, pinned, minSites, leaderRank, ...load }
     }

@@ -4,6 +4,7 @@ import {
   deletedEpochOf,
   isCopiedConfig,
   isInternalTopic,
+  isJobResource,
   isReadOnly,
   leftoverOf,
   type Link,
@@ -67,7 +68,8 @@ export function addMirror(
   }
   const problem = nameProblem(state, name, new Map())
   if (problem !== undefined) return err(problem)
-  if (isInternalTopic(name)) return reject(ErrorCode.INVALID_TOPIC_EXCEPTION, `Topic ${name} is internal`)
+  if (isInternalTopic(name) || isJobResource(name))
+    return reject(ErrorCode.INVALID_TOPIC_EXCEPTION, `Topic ${name} is internal`)
   if (image.topics.has(topicId) || leftoverOf(image, topicId) !== undefined) {
     const message = `The id of topic ${name} belongs to another topic of this cluster, or to a deleted topic that is still in the bucket`
     return reject(ErrorCode.TOPIC_ALREADY_EXISTS, message)

@@ -3,7 +3,7 @@ import type { Link } from '@gregor/metadata'
 import type { LinkContext } from '../../parts.ts'
 import type { SyncReport } from '../../reports.ts'
 import { sourceProblem } from '../../source.ts'
-import { nameMatcher, selectTopics, topicMatcher } from '../select-topics.ts'
+import { groupMatcher, selectTopics, topicMatcher } from '../select-topics.ts'
 import { locally, mirrorTopics, type Problem, ProblemError, type Round, type Task } from '../task.ts'
 import { OffsetWriter } from './offset-writer.ts'
 import { type GroupOffsets, readOffsets } from './read-offsets.ts'
@@ -95,7 +95,7 @@ export class OffsetCopier implements Task {
     const mirrors = mirrorTopics(image, link.name)
     const isSelected = topicMatcher(link)
     const { groups, failures } = await readOffsets(source.cluster, {
-      isGroupWanted: nameMatcher(link.groups),
+      isGroupWanted: groupMatcher(link),
       isTopicWanted: (topic) =>
         finalTopics?.has(topic) ?? (mirrors.has(topic) || (this.#isAwaited(topic) && isSelected(topic))),
       requiresStable: finalTopics !== undefined

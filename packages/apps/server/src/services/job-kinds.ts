@@ -1,0 +1,4 @@
+import type { JobKinds } from '@gregor/jobs'
+
+/** The programs that the job runner can start. Each row should load its code with `import()`. */
+export const jobKinds: JobKinds = {}

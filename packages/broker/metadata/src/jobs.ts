@@ -1,0 +1,17 @@
+import { finalizedLevel, gregorVersion } from './features.ts'
+import type { MetadataImage } from './types.ts'
+
+/** Partition 0 holds the definitions of all jobs. The leader of each partition runs the jobs that are assigned to it. */
+export const jobsTopic = '__jobs'
+
+/** The name of a job's state topic, group and transactional ids starts with this prefix. */
+export const JOB_RESOURCE_PREFIX = '__job.'
+
+/** The level of `gregor.version` from which brokers run jobs and protect their resources. */
+export const JOBS_LEVEL = 5
+
+export const isJobResource = (name: string): boolean => name === jobsTopic || name.startsWith(JOB_RESOURCE_PREFIX)
+
+/** Below the level, any client could have written to a topic with that name, so its records are not trusted. */
+export const hasJobs = (image: MetadataImage): boolean =>
+  image.topicByName(jobsTopic) !== undefined && finalizedLevel(image, gregorVersion) >= JOBS_LEVEL

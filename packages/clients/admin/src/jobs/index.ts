@@ -1,0 +1,2 @@
+export * from './operations.ts'
+export type { JobStatus } from './status.ts'

@@ -1,0 +1,22 @@
+import * as s from '../schema.ts'
+
+export const jobStatus = s.object({
+  name: s.string(),
+  kind: s.string('The program that runs the job, such as `sql`.'),
+  owner: s.string('The principal whose permissions and quotas apply to the job.'),
+  state: s.oneOf(
+    ['starting', 'restoring', 'running', 'failed', 'stopping', 'paused', 'unknown'],
+    'A failed job is started again after a pause. The state is `unknown` if the broker or the process did not respond.'
+  ),
+  broker: s.nullable(s.integer('The broker that runs the job. Null if there is none at present.')),
+  restarts: s.integer('The number of failures since the job was last changed or moved to this broker.'),
+  error: s.nullable(s.string('The last failure. It is still shown after the job has recovered.')),
+  lag: s.nullable(s.integer('The number of input offsets that the job has not committed. Null if that is unknown.')),
+  memoryBytes: s.nullable(s.integer("The resident memory of the job's process.")),
+  details: s.record(s.nullable(s.union([s.string(), s.number()])), 'Figures that depend on the kind.'),
+  groupId: s.string("The group that holds the job's input offsets."),
+  stateTopic: s.string("The topic that holds the job's state, if it has any."),
+  config: s.record<unknown>({}, 'The definition, whose fields depend on the kind and may change between releases.')
+})
+
+export type JobStatus = s.Infer<typeof jobStatus>

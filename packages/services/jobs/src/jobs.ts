@@ -1,0 +1,184 @@
+import type { JobStatus } from '@gregor/admin/jobs'
+import { asError, pause } from '@gregor/base'
+import { retry } from '@gregor/client'
+import { type Caller, HttpError, type HttpNode, permissions, RETRY_TIMEOUT_MS, Unavailable } from '@gregor/http'
+import { hasJobs, jobsTopic } from '@gregor/metadata'
+import { collectStatuses } from './collect-statuses.ts'
+import { type Change, checkRoom } from './core/changes.ts'
+import { jobNameProblem } from './core/names.ts'
+import type { JobDefinition, StoredJob } from './job.ts'
+import { askPeer } from './peers.ts'
+import { type JobStore, storeOf } from './store/job-store.ts'
+import { JobResources } from './store/resources.ts'
+
+const CONFIG_BYTES_MAX = 512 * 1024
+const CALL_TIMEOUT_MS = 8000
+
+type Program = Pick<JobDefinition, 'config'> & { readonly taskCount?: number }
+
+/** Reads and changes jobs from any broker. Its methods check the caller's permissions, and throw an HttpError. */
+export class Jobs {
+  readonly #node: HttpNode
+  readonly #store: JobStore
+  readonly #resources: JobResources
+
+  constructor(node: HttpNode) {
+    this.#node = node
+    this.#store = storeOf(node)
+    this.#resources = new JobResources(node)
+  }
+
+  /** Returns undefined if the job does not exist or the caller may not see it. */
+  async get(caller: Caller, name: string): Promise<StoredJob | undefined> {
+    const job = (await this.#current()).get(name)
+    return job !== undefined && maySee(caller, job) ? job : undefined
+  }
+
+  async list(caller: Caller): Promise<JobStatus[]> {
+    const visible = [...(await this.#current()).values()].filter((job) => maySee(caller, job))
+    return collectStatuses(this.#node, visible)
+  }
+
+  async describe(caller: Caller, name: string): Promise<JobStatus> {
+    return (await collectStatuses(this.#node, [await this.#find(caller, name)]))[0]!
+  }
+
+  /** Fails if `create` would fail, so that the caller can check before it creates output topics. Creates the jobs topic. */
+  async checkCreate(_caller: Caller, name: string): Promise<void> {
+    const problem = jobNameProblem(name)
+    if (problem !== undefined) throw new HttpError(400, problem)
+    checkRoom(name, { jobs: await this.#current(), jobsMax: this.#node.config.values['gregor.jobs.max'] })
+    if (hasJobs(this.#node.metadata.image)) return
+    await this.#resources.createJobsTopic()
+    await this.#retry(async () => {
+      if (!hasJobs(this.#node.metadata.image)) throw new Unavailable('it was not created by the job runner')
+    })
+  }
+
+  /** Returns when the job's broker has taken it over. The job may not be running yet. */
+  async create(caller: Caller, job: Program & Pick<JobDefinition, 'name' | 'kind'>): Promise<StoredJob> {
+    const { name, kind } = job
+    const next = { name, kind, id: this.#newId(), ...this.#programOf(caller, job) }
+    await this.checkCreate(caller, name)
+    return this.#change(caller, 'CreateJob', null, next)
+  }
+
+  /** The caller becomes the owner. Without `keepState`, the job starts with no state and no offsets. */
+  async replace(
+    caller: Caller,
+    previous: StoredJob,
+    job: Program & { readonly keepState: boolean }
+  ): Promise<StoredJob> {
+    requireChange(caller, previous)
+    // The state holds data that the new owner may have no permission to read.
+    const keepsState = job.keepState && (caller.principal === previous.owner || !this.#resources.hasState(previous))
+    const next = { ...previous, id: keepsState ? previous.id : this.#newId(), ...this.#programOf(caller, job) }
+    const stored = await this.#change(caller, 'ReplaceJob', previous, next)
+    if (!keepsState) await this.#removeResources(previous)
+    return stored
+  }
+
+  /** After pausing, the job's process has exited and its transactional ids are fenced. */
+  async setTarget(caller: Caller, name: string, target: JobDefinition['target']): Promise<StoredJob> {
+    const job = await this.#find(caller, name)
+    requireChange(caller, job)
+    if (job.target === target) return this.#settle(job)
+    return this.#change(caller, target === 'paused' ? 'PauseJob' : 'ResumeJob', job, { ...job, target })
+  }
+
+  async restart(caller: Caller, name: string): Promise<void> {
+    const job = await this.#find(caller, name)
+    requireChange(caller, job)
+    if (job.target === 'paused') throw new HttpError(409, `Job ${name} is paused. Run: gregor jobs resume ${name}`)
+    await this.#change(caller, 'RestartJob', job, job)
+  }
+
+  async delete(caller: Caller, name: string): Promise<void> {
+    const job = await this.setTarget(caller, name, 'paused')
+    await this.#commit({ name, expectedRevision: job.revision, next: null })
+    caller.changed({ operation: 'DeleteJob', resource: `job ${name}` })
+    await this.#removeResources(job)
+  }
+
+  async #find(caller: Caller, name: string): Promise<StoredJob> {
+    const job = await this.get(caller, name)
+    if (job !== undefined) return job
+    const hidden = caller.may(permissions.cluster.describe) ? '' : ', or belongs to another user'
+    throw new HttpError(404, `Job ${name} does not exist${hidden}. List the jobs with: gregor jobs list`)
+  }
+
+  #programOf({ principal, address }: Caller, { config, taskCount = 1 }: Program) {
+    if (Buffer.byteLength(JSON.stringify(config)) > CONFIG_BYTES_MAX) {
+      throw new HttpError(413, `A job's definition can have at most ${CONFIG_BYTES_MAX / 1024} KiB. Make it shorter.`)
+    }
+    return { owner: principal, ownerAddress: address, target: 'running', taskCount, config } as const
+  }
+
+  async #change(
+    caller: Caller,
+    operation: string,
+    previous: StoredJob | null,
+    next: Omit<StoredJob, 'partition' | 'revision'>
+  ): Promise<StoredJob> {
+    const { name, kind, owner } = next
+    const expectedRevision = previous?.revision ?? null
+    const job = await this.#commit({ name, expectedRevision, next: { ...next, revision: this.#newId() } })
+    caller.changed({ operation, resource: `job ${name}`, details: `kind ${kind}, owner ${owner}` })
+    return this.#settle(job!)
+  }
+
+  #commit(change: Change): Promise<StoredJob | null> {
+    return this.#retry(() => askPeer(this.#node, this.#leaderOf(0), 'commit', change))
+  }
+
+  async #settle(job: StoredJob): Promise<StoredJob> {
+    const { name, partition } = job
+    const revision = await this.#retry(
+      () => askPeer(this.#node, this.#leaderOf(partition), 'settle', { name }),
+      `The change to job ${name} is stored, but its broker has not confirmed it`
+    )
+    if (revision === job.revision) return job
+    throw new HttpError(409, `Job ${name} was changed again by another request. See: gregor jobs describe ${name}`)
+  }
+
+  /** The change has taken effect. If this fails, the runner deletes the topic later, and the offsets expire. */
+  #removeResources(job: StoredJob): Promise<void> {
+    return this.#resources.remove(job).catch((error: unknown) => {
+      this.#node.logger.warn({ job: job.name }, `cannot remove the state of a job yet: ${asError(error).message}`)
+    })
+  }
+
+  async #current(): Promise<ReadonlyMap<string, StoredJob>> {
+    return (await this.#retry(() => this.#store.current())).jobs
+  }
+
+  #leaderOf(partition: number) {
+    return { broker: this.#store.leaders[partition], timeoutMs: CALL_TIMEOUT_MS }
+  }
+
+  #newId(): string {
+    return Buffer.from(this.#node.random.bytes(6)).toString('hex')
+  }
+
+  /** Retries during an election, so that callers do not notice a failover. */
+  async #retry<Value>(attempt: () => Promise<Value>, failure = `Topic ${jobsTopic} is not available`): Promise<Value> {
+    const { clock, scheduler, stopping } = this.#node
+    const context = { clock, stopping, retryTimeoutMs: RETRY_TIMEOUT_MS, pause: (ms: number) => pause(scheduler, ms) }
+    try {
+      return await retry(context, attempt, { retryIf: (error) => error instanceof Unavailable })
+    } catch (error) {
+      if (!(error instanceof Unavailable)) throw error
+      throw new HttpError(503, `${failure}: ${error.message.replace(/\.$/, '')}. Try again, or run \`gregor doctor\`.`)
+    }
+  }
+}
+
+export const jobsOf = (node: HttpNode): Jobs => new Jobs(node)
+
+const maySee = (caller: Caller, { owner }: StoredJob): boolean =>
+  caller.principal === owner || caller.may(permissions.cluster.describe)
+
+/** Fails with 403 unless the caller may change the job. */
+export function requireChange(caller: Caller, { owner }: Pick<StoredJob, 'owner'>): void {
+  if (caller.principal !== owner) caller.require(permissions.cluster.alter)
+}

@@ -1,0 +1,23 @@
+import { defineMetrics } from '@gregor/base'
+
+/** Only the broker that runs a job has its series. The label is not `job`, which Prometheus sets itself. */
+export const jobMetrics = defineMetrics({
+  failing: {
+    name: 'gregor_job_failing',
+    type: 'gauge',
+    help: 'Whether the job has failed and has not run for 10 seconds since, or does not respond',
+    labels: ['name']
+  },
+  lag: {
+    name: 'gregor_job_lag_records',
+    type: 'gauge',
+    help: 'Input offsets that the job has not committed. Absent if that is unknown, or if the job is paused',
+    labels: ['name']
+  },
+  memory: {
+    name: 'gregor_job_memory_bytes',
+    type: 'gauge',
+    help: "The resident memory of the job's process",
+    labels: ['name']
+  }
+})

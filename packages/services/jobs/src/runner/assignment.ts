@@ -1,0 +1,90 @@
+import { asError, pause } from '@gregor/base'
+import { combineReports, type LocalStatus, nextPauseMs } from '../core/task-state.ts'
+import type { StoredJob } from '../job.ts'
+import { JobProcess } from './job-process.ts'
+import type { RunnerPorts } from './ports.ts'
+
+/** A job that has failed counts as failed until it has run for this long, so that a crash loop is never `running`. */
+const RECOVERED_MS = 10_000
+const ERROR_CHARACTERS_MAX = 2000
+
+/** Keeps one revision of a job in its target state on this broker, until `stop` is called. */
+export class Assignment {
+  readonly job: StoredJob
+  /** Resolves when the previous revision's process has exited and, if the job is paused, when it is fenced. */
+  readonly settled: Promise<void>
+  /** Resolves after `stop`, when no process is left. */
+  readonly done: Promise<void>
+  readonly #ports: RunnerPorts
+  readonly #stop = new AbortController()
+  #isSettled = false
+  #process: JobProcess | undefined
+  #restarts = 0
+  #error: string | null = null
+
+  constructor(job: StoredJob, previous: Promise<void> | undefined, ports: RunnerPorts) {
+    this.job = job
+    this.#ports = ports
+    this.settled = this.#settle(previous)
+    this.done = this.settled.then(() => (job.target === 'paused' ? undefined : this.#repeat(() => this.#runProcess())))
+  }
+
+  get isStopped(): boolean {
+    return this.#stop.signal.aborted
+  }
+
+  get status(): Omit<LocalStatus, 'lag'> {
+    const process = this.#process
+    const { state, details } = combineReports([...(process?.reports.values() ?? [])], this.job.taskCount)
+    const error = process?.isSilent === true ? "The job's process is not responding." : this.#error
+    const memoryBytes = process?.residentBytes ?? null
+    return { state: this.#stateOr(state), restarts: this.#restarts, error, memoryBytes, details }
+  }
+
+  stop(): void {
+    this.#stop.abort()
+  }
+
+  #stateOr(reported: LocalStatus['state']): LocalStatus['state'] {
+    if (this.job.target === 'paused') return this.#isSettled ? 'paused' : 'stopping'
+    if (this.#process?.isSilent === true) return 'unknown'
+    const ranMs = this.#ports.node.clock.monotonicMs() - (this.#process?.reportedAtMs ?? Infinity)
+    return this.#restarts > 0 && ranMs < RECOVERED_MS ? 'failed' : reported
+  }
+
+  async #settle(previous: Promise<void> | undefined): Promise<void> {
+    await previous
+    // A running job fences its predecessor itself.
+    if (this.job.target === 'paused') await this.#repeat(() => this.#ports.resources.fence(this.job))
+    this.#isSettled = true
+  }
+
+  async #runProcess(): Promise<void> {
+    this.#ports.node.logger.info({ job: this.job.name }, 'starting a job')
+    this.#process = new JobProcess(this.job, this.#ports)
+    try {
+      await this.#process.run(this.#stop.signal)
+    } finally {
+      this.#process = undefined
+    }
+  }
+
+  /** Repeats `attempt` until it succeeds or the assignment is stopped. */
+  async #repeat(attempt: () => Promise<void>): Promise<void> {
+    const { clock, scheduler, logger } = this.#ports.node
+    let pauseMs = 0
+    while (!this.isStopped) {
+      const startMs = clock.monotonicMs()
+      try {
+        return await attempt()
+      } catch (error) {
+        if (this.#stop.signal.aborted) return
+        this.#restarts++
+        this.#error = asError(error).message.slice(0, ERROR_CHARACTERS_MAX)
+        pauseMs = nextPauseMs(pauseMs, clock.monotonicMs() - startMs)
+        logger.warn({ job: this.job.name, pauseMs }, `a job failed and will be started again: ${this.#error}`)
+        await pause(scheduler, pauseMs, this.#stop.signal)
+      }
+    }
+  }
+}

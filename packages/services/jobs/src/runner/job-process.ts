@@ -1,0 +1,110 @@
+import { onAbort, pause, sizeText, within } from '@gregor/base'
+import { type Child, ChildExitError } from '../child-process.ts'
+import { groupIdOf, stateTopicOf, transactionalIdsOf } from '../core/names.ts'
+import type { StoredJob } from '../job.ts'
+import type { TaskReport } from '../task.ts'
+import type { JobStart, ReportCall } from './job-calls.ts'
+import type { RunnerPorts } from './ports.ts'
+
+/** A process that is asked to stop gets this much time to commit. */
+const STOP_GRACE_MS = 5000
+const PING_INTERVAL_MS = 2000
+/** After this time without a response, the job's state is unknown. */
+const SILENT_MS = 5000
+/** After this time without a response, the process is killed. */
+const HUNG_MS = 60_000
+
+/** One run of a job's tasks in a child process. */
+export class JobProcess {
+  readonly reports = new Map<number, TaskReport>()
+  /** When every task had first reported. */
+  reportedAtMs: number | undefined
+  readonly #job: StoredJob
+  readonly #ports: RunnerPorts
+  #child: Child | undefined
+  #pingedAtMs: number | undefined
+
+  constructor(job: StoredJob, ports: RunnerPorts) {
+    this.#job = job
+    this.#ports = ports
+  }
+
+  get residentBytes(): number | null {
+    return this.#child?.residentBytes ?? null
+  }
+
+  get isSilent(): boolean {
+    return this.reports.size > 0 && this.#ports.node.clock.monotonicMs() - (this.#pingedAtMs ?? Infinity) > SILENT_MS
+  }
+
+  /** Settles when the process has exited. Rejects unless it stopped because of `stopping`. */
+  async run(stopping: AbortSignal): Promise<void> {
+    const { scheduler, config } = this.#ports.node
+    const memoryBytes = config.values['gregor.jobs.memory.max.bytes']
+    const start = await this.#prepare(memoryBytes)
+    const child = (this.#child = await this.#spawn(memoryBytes))
+    const ended = new AbortController()
+    const running = child.call('run', start)
+    const stopped = new Promise<void>((resolve) => {
+      const forget = onAbort(stopping, resolve)
+      onAbort(ended.signal, forget)
+    })
+    try {
+      await Promise.race([running, stopped, this.#watch(child, ended.signal)])
+      await within(scheduler, STOP_GRACE_MS, Promise.all([child.call('stop'), running]))
+    } catch (error) {
+      if (!(error instanceof ChildExitError) || error.reason !== 'memory') throw error
+      const message = `The job needed more than ${sizeText(memoryBytes)} of memory. Raise gregor.jobs.memory.max.bytes, or reduce the job's state.`
+      throw new Error(message, { cause: error })
+    } finally {
+      ended.abort()
+      await child.kill()
+    }
+  }
+
+  async #prepare(memoryBytes: number): Promise<JobStart> {
+    const job = this.#job
+    const tasks = transactionalIdsOf(job).map(async (transactionalId, task) => ({
+      task,
+      transactionalId,
+      groupId: groupIdOf(job),
+      stateTopic: stateTopicOf(job),
+      directory: await this.#ports.directories.create(job.id, task),
+      memoryBytes
+    }))
+    return { job, tasks: await Promise.all(tasks) }
+  }
+
+  async #spawn(memoryBytes: number): Promise<Child> {
+    const { node, kinds, resources, startChild } = this.#ports
+    const job = this.#job
+    if (!Object.hasOwn(kinds, job.kind)) {
+      throw new Error(`Broker ${node.nodeId} cannot run jobs of kind ${job.kind}. Upgrade it, or delete the job.`)
+    }
+    const { entry, handlers } = await kinds[job.kind]!()
+    const owner = node.actForJob(job, [stateTopicOf(job), groupIdOf(job), ...transactionalIdsOf(job)])
+    const own = {
+      createStateTopic: () => resources.createStateTopic(job),
+      report: ({ task, ...report }: ReportCall) => {
+        this.reports.set(task, report)
+        if (this.reports.size === job.taskCount) this.reportedAtMs ??= node.clock.monotonicMs()
+      }
+    }
+    const all = { ...handlers?.({ node, owner }), ...own }
+    return startChild({ entry, caller: owner, clientId: `job-${job.name}`, handlers: all, memoryBytes })
+  }
+
+  /** Rejects if the process hangs. */
+  async #watch(child: Child, ended: AbortSignal): Promise<void> {
+    const { scheduler, clock } = this.#ports.node
+    while (!ended.aborted) {
+      this.#pingedAtMs = clock.monotonicMs()
+      const responded = child.call('ping').then(() => true)
+      if ((await within(scheduler, HUNG_MS, responded)) === undefined) {
+        throw new Error(`The job's process did not respond for ${HUNG_MS / 1000} s.`)
+      }
+      this.#pingedAtMs = undefined
+      await pause(scheduler, PING_INTERVAL_MS, ended)
+    }
+  }
+}

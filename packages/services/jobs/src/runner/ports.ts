@@ -1,0 +1,22 @@
+import type { HttpNode } from '@gregor/http'
+import type { Child, ChildOptions } from '../child-process.ts'
+import type { JobKinds } from '../job-kind.ts'
+import type { JobResources } from '../store/resources.ts'
+
+/** The jobs' cache directories on this broker, by job id. */
+export interface Directories {
+  /** Returns the path. */
+  create(id: string, task: number): Promise<string>
+  list(): Promise<readonly string[]>
+  remove(id: string): Promise<void>
+}
+
+export interface RunnerPorts {
+  readonly node: HttpNode
+  readonly kinds: JobKinds
+  /** Whether this broker may have been replaced as a leader without knowing it. */
+  readonly isIsolated: () => boolean
+  readonly resources: Pick<JobResources, 'createStateTopic' | 'deleteTopic' | 'fence' | 'lagOf'>
+  readonly directories: Directories
+  readonly startChild: (options: ChildOptions) => Child
+}

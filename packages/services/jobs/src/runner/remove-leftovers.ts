@@ -1,0 +1,28 @@
+import { hasJobs, JOB_RESOURCE_PREFIX } from '@gregor/metadata'
+import { stateTopicOf } from '../core/names.ts'
+import type { JobStore } from '../store/job-store.ts'
+import type { RunnerPorts } from './ports.ts'
+
+/** Removes the cache directories and state topics of jobs that no longer exist. */
+export async function removeLeftovers(
+  store: Pick<JobStore, 'current' | 'leaders'>,
+  { node, directories, resources }: RunnerPorts,
+  idsInUse: () => readonly string[]
+): Promise<void> {
+  const { image } = node.metadata
+  // These are listed before the definitions are read, so the definitions include every job that has created one.
+  const ids = await directories.list()
+  const topics = store.leaders[0] === node.nodeId ? Array.from(image.topics.values(), ({ name }) => name) : []
+  const { jobs, unreadable } = await store.current()
+  if (unreadable.size > 0) return
+  const keptIds = new Set([...Array.from(jobs.values(), ({ id }) => id), ...idsInUse()])
+  const keptTopics = new Set(Array.from(jobs.values(), stateTopicOf))
+  const deletesTopics = hasJobs(image)
+  for (const id of ids) if (!keptIds.has(id)) await directories.remove(id)
+  for (const topic of deletesTopics ? topics : []) {
+    if (isStateTopic(topic) && !keptTopics.has(topic)) await resources.deleteTopic(topic)
+  }
+}
+
+/** A client of an earlier version may have created a topic that merely has the same prefix. */
+const isStateTopic = (name: string): boolean => name.startsWith(JOB_RESOURCE_PREFIX) && /\.[\da-f]{12}$/.test(name)

@@ -1,0 +1,132 @@
+import { asError, pause, within } from '@gregor/base'
+import { Unavailable } from '@gregor/http'
+import type { LocalStatus } from '../core/task-state.ts'
+import type { StoredJob } from '../job.ts'
+import type { JobStore } from '../store/job-store.ts'
+import { Assignment } from './assignment.ts'
+import { JobGauges } from './job-gauges.ts'
+import type { RunnerPorts } from './ports.ts'
+import { removeLeftovers } from './remove-leftovers.ts'
+
+/** The interval at which the runner checks for isolation, and tries again to read the definitions. */
+const TICK_MS = 250
+const HOUSEKEEPING_MS = 15_000
+const LAG_TIMEOUT_MS = 1000
+
+export type RunnerStore = Pick<JobStore, 'known' | 'leaders' | 'current' | 'onCaughtUp'>
+
+/** Runs the jobs of the partitions of the jobs topic that this broker leads. */
+export class Runner {
+  readonly #store: RunnerStore
+  readonly #ports: RunnerPorts
+  /** The latest assignment of each job. A stopped one stays until its process has exited. */
+  readonly #assignments = new Map<string, Assignment>()
+  readonly #gauges: JobGauges
+  readonly #stop = new AbortController()
+  #wakeHousekeeping = new AbortController()
+  #knownIds = ''
+  #isReading = false
+
+  constructor(store: RunnerStore, ports: RunnerPorts) {
+    this.#store = store
+    this.#ports = ports
+    this.#gauges = new JobGauges(ports, () => [...this.#assignments.values()].filter(({ isStopped }) => !isStopped))
+    store.onCaughtUp = () => this.#onCaughtUp()
+    ports.node.metadata.onDelta(() => this.#check())
+    void this.#tick()
+    void this.#keepHouse()
+  }
+
+  /** Waits until the job's current definition is in effect on this broker, and returns its revision. */
+  async settle(name: string): Promise<string | null> {
+    if (!(await this.#store.current()).jobs.has(name)) return null
+    const assignment = this.#assignments.get(name)
+    await assignment?.settled
+    if (assignment?.isStopped === false) return assignment.job.revision
+    throw new Unavailable(`broker ${this.#ports.node.nodeId} does not run the job`)
+  }
+
+  /** Returns null for a job that this broker does not run. */
+  async statuses(names: readonly string[]): Promise<(LocalStatus | null)[]> {
+    const { node, resources } = this.#ports
+    await this.#store.current()
+    return Promise.all(
+      names.map(async (name) => {
+        const job = this.#assignments.get(name)?.job
+        const lag = job && (await within(node.scheduler, LAG_TIMEOUT_MS, resources.lagOf(job)))
+        const assignment = this.#assignments.get(name)
+        return assignment?.isStopped === false ? { ...assignment.status, lag: lag ?? null } : null
+      })
+    )
+  }
+
+  /** Resolves when all processes have exited. */
+  async stop(): Promise<void> {
+    this.#stop.abort()
+    this.#wakeHousekeeping.abort()
+    this.#check()
+    await Promise.all(Array.from(this.#assignments.values(), ({ done }) => done))
+  }
+
+  #wanted(): StoredJob[] {
+    const { node, isIsolated } = this.#ports
+    if (this.#stop.signal.aborted || isIsolated()) return []
+    const { leaders, known } = this.#store
+    return [...known.jobs.values()].filter(({ partition }) => leaders[partition] === node.nodeId)
+  }
+
+  /** Stops the assignments that are out of date, and returns the jobs that have no assignment. */
+  #stopUnwanted(): StoredJob[] {
+    const wanted = new Map(this.#wanted().map((job) => [job.name, job]))
+    for (const [name, assignment] of this.#assignments) {
+      if (assignment.isStopped) continue
+      if (wanted.get(name)?.revision === assignment.job.revision) {
+        wanted.delete(name)
+        continue
+      }
+      assignment.stop()
+      void assignment.done.then(() => this.#assignments.get(name) === assignment && this.#assignments.delete(name))
+    }
+    return [...wanted.values()]
+  }
+
+  /** A job is stopped at once, but started only from up-to-date definitions, because it may have been paused. */
+  #check(): void {
+    if (this.#stopUnwanted().length === 0 || this.#isReading) return
+    this.#isReading = true
+    void Promise.allSettled([this.#store.current()]).then(() => (this.#isReading = false))
+  }
+
+  #onCaughtUp(): void {
+    for (const job of this.#stopUnwanted()) {
+      this.#assignments.set(job.name, new Assignment(job, this.#assignments.get(job.name)?.done, this.#ports))
+    }
+    const ids = Array.from(this.#store.known.jobs.values(), ({ id }) => id).join()
+    if (ids !== this.#knownIds) this.#wakeHousekeeping.abort()
+    this.#knownIds = ids
+  }
+
+  async #tick(): Promise<void> {
+    while (!this.#stop.signal.aborted) {
+      this.#check()
+      await pause(this.#ports.node.scheduler, TICK_MS, this.#stop.signal)
+    }
+  }
+
+  async #keepHouse(): Promise<void> {
+    const { scheduler, logger } = this.#ports.node
+    const inUse = (): string[] => Array.from(this.#assignments.values(), ({ job }) => job.id)
+    while (!this.#stop.signal.aborted) {
+      this.#wakeHousekeeping = new AbortController()
+      let delayMs = HOUSEKEEPING_MS
+      try {
+        await removeLeftovers(this.#store, this.#ports, inUse)
+        await this.#gauges.measureLags()
+      } catch (error) {
+        if (error instanceof Unavailable) delayMs = TICK_MS
+        else logger.warn({}, `cannot remove the state of a deleted job yet: ${asError(error).message}`)
+      }
+      await pause(scheduler, delayMs, this.#wakeHousekeeping.signal)
+    }
+  }
+}

@@ -1,0 +1,130 @@
+import { checked, type ClientContext, endOffsets, retry } from '@gregor/client'
+import { HttpError, type HttpNode } from '@gregor/http'
+import { internalTopics, jobsTopic } from '@gregor/metadata'
+import { ErrorCode } from '@gregor/protocol'
+import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
+import { DeleteGroupsApi } from '@gregor/protocol/messages/delete-groups'
+import { DeleteTopicsApi } from '@gregor/protocol/messages/delete-topics'
+import { InitProducerIdApi } from '@gregor/protocol/messages/init-producer-id'
+import { OffsetFetchApi } from '@gregor/protocol/messages/offset-fetch'
+import { groupIdOf, stateTopicOf, transactionalIdsOf } from '../core/names.ts'
+import type { JobDefinition } from '../job.ts'
+
+const TIMEOUT_MS = 5000
+/** Clusters of 1, 2, 3, 4, 6 and 12 brokers can divide this number evenly. */
+const JOB_PARTITIONS = 12
+const MIB = 1024 * 1024
+/** The last version of OffsetFetch that identifies topics by name. */
+const BY_NAME = { min: 9, max: 9 }
+
+const commonConfigs = {
+  'cleanup.policy': 'compact',
+  'gregor.protected': 'true',
+  'unclean.leader.election.enable': 'false',
+  'compression.type': 'producer',
+  // Small segments are compacted sooner, which keeps a restore short.
+  'segment.bytes': String(8 * MIB),
+  'max.message.bytes': String(8 * MIB)
+}
+
+/** Manages the topics, groups and transactional ids of jobs, on behalf of the broker. */
+export class JobResources {
+  readonly #node: HttpNode
+
+  constructor(node: HttpNode) {
+    this.#node = node
+  }
+
+  createJobsTopic(): Promise<void> {
+    return this.#createTopic(jobsTopic, JOB_PARTITIONS)
+  }
+
+  createStateTopic(job: JobDefinition): Promise<void> {
+    return this.#createTopic(stateTopicOf(job), 1)
+  }
+
+  /** Aborts the job's open transactions, and makes further ones fail, even if a process still runs on another broker. */
+  async fence(job: JobDefinition): Promise<void> {
+    if (!this.#exists(internalTopics.transactionState)) return
+    for (const transactionalId of transactionalIdsOf(job)) {
+      await this.#asBroker(async ({ cluster }) => {
+        const coordinator = await cluster.transactionCoordinator(transactionalId)
+        const request = { transactionalId, transactionTimeoutMs: TIMEOUT_MS, producerId: -1, producerEpoch: -1 }
+        const { errorCode } = await coordinator.request(InitProducerIdApi, request)
+        checked(errorCode, `transactional id ${transactionalId}`)
+      })
+    }
+  }
+
+  async remove(job: JobDefinition): Promise<void> {
+    await this.deleteTopic(stateTopicOf(job))
+    if (!this.#exists(internalTopics.consumerOffsets)) return
+    const group = groupIdOf(job)
+    await this.#asBroker(async ({ cluster, pause }) => {
+      const coordinator = await cluster.coordinator(group, pause)
+      const { errorCode } = (await coordinator.request(DeleteGroupsApi, { groupsNames: [group] })).results[0]!
+      if (errorCode !== ErrorCode.GROUP_ID_NOT_FOUND) checked(errorCode, `group ${group}`)
+    })
+  }
+
+  deleteTopic(name: string): Promise<void> {
+    return this.#asBroker(async ({ cluster }) => {
+      const request = { topicNames: [name], timeoutMs: TIMEOUT_MS }
+      const { errorCode, errorMessage } = (await cluster.request(DeleteTopicsApi, request, { max: 5 })).responses[0]!
+      const kept: number[] = [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, ErrorCode.TOPIC_DELETION_DISABLED]
+      if (!kept.includes(errorCode)) checked(errorCode, `topic ${name}`, errorMessage)
+    })
+  }
+
+  /** Returns null if the job has not committed any offsets, or if they cannot be read now. */
+  async lagOf(job: JobDefinition): Promise<number | null> {
+    if (!this.#exists(internalTopics.consumerOffsets)) return null
+    const groupId = groupIdOf(job)
+    const measure = async ({ cluster, pause }: ClientContext): Promise<number | null> => {
+      const coordinator = await cluster.coordinator(groupId, pause)
+      const request = { groups: [{ groupId, topics: null }], requireStable: false }
+      const committed = (await coordinator.request(OffsetFetchApi, request, BY_NAME)).groups[0]!.topics.flatMap(
+        ({ name, partitions }) =>
+          partitions.map((of) => ({ topic: name, partition: of.partitionIndex, offset: of.committedOffset }))
+      ).filter(({ offset }) => offset >= 0)
+      if (committed.length === 0) return null
+      const ends = await endOffsets(cluster, committed, { readCommitted: true })
+      return ends.reduce((sum, end, index) => sum + Math.max(0, end.offset - committed[index]!.offset), 0)
+    }
+    return this.#asBroker(measure, { retryTimeoutMs: 0 }).catch(() => null)
+  }
+
+  hasState(job: JobDefinition): boolean {
+    return this.#exists(stateTopicOf(job))
+  }
+
+  #exists(topic: string): boolean {
+    return this.#node.metadata.image.topicByName(topic) !== undefined
+  }
+
+  #createTopic(name: string, numPartitions: number): Promise<void> {
+    const { config, metadata } = this.#node
+    const configs = Object.entries(commonConfigs).map(([key, value]) => ({ name: key, value }))
+    const replicationFactor = Math.min(config.values['offsets.topic.replication.factor'], metadata.image.brokers.size)
+    const topics = [{ name, numPartitions, replicationFactor, assignments: [], configs }]
+    return this.#asBroker(async ({ cluster }) => {
+      if (this.#exists(name) && name !== jobsTopic) return
+      const response = await cluster.request(CreateTopicsApi, { topics, timeoutMs: TIMEOUT_MS, validateOnly: false })
+      const { errorCode, errorMessage } = response.topics[0]!
+      if (errorCode === ErrorCode.UNSUPPORTED_VERSION) throw new HttpError(409, `${errorMessage?.replace(/\.$/, '')}.`)
+      if (errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS) checked(errorCode, `topic ${name}`, errorMessage)
+    })
+  }
+
+  async #asBroker<Value>(
+    attempt: (session: ClientContext) => Promise<Value>,
+    retrying: Pick<ClientContext, 'retryTimeoutMs'> = {}
+  ): Promise<Value> {
+    const session = this.#node.self.openSession({ clientId: 'job-runner', timeoutMs: 2 * TIMEOUT_MS })
+    try {
+      return await retry({ ...session, ...retrying, stopping: this.#node.stopping }, () => attempt(session))
+    } finally {
+      session.close()
+    }
+  }
+}
