@@ -36,6 +36,8 @@ await merge({
   'batch-worker': compiled('apps/server/dist/io/batch-worker.js'),
   'compaction-worker': compiled('apps/server/dist/io/compaction-worker.js'),
   'engine-worker': compiled('services/sql/dist/io/engine-worker.js'),
+  'follow-process': compiled('services/sql/dist/io/follow-process.js'),
+  'query-task': compiled('services/sql/dist/io/query-task.js'),
   'query-process': compiled('services/sql/dist/io/query-process.js'),
   'record-worker': compiled('services/console-api/dist/io/record-worker.js'),
   'schema-worker': compiled('shared/schemas/dist/io/schema-worker.js'),

@@ -67,11 +67,12 @@ export class Jobs {
   async replace(
     caller: Caller,
     previous: StoredJob,
-    job: Program & { readonly keepState: boolean }
+    job: Program & { readonly keepState: boolean; readonly isStateOnlyOffsets?: boolean }
   ): Promise<StoredJob> {
     requireChange(caller, previous)
     // The state holds data that the new owner may have no permission to read.
-    const keepsState = job.keepState && (caller.principal === previous.owner || !this.#resources.hasState(previous))
+    const holdsData = job.isStateOnlyOffsets !== true && this.#resources.hasState(previous)
+    const keepsState = job.keepState && (caller.principal === previous.owner || !holdsData)
     const next = { ...previous, id: keepsState ? previous.id : this.#newId(), ...this.#programOf(caller, job) }
     const stored = await this.#change(caller, 'ReplaceJob', previous, next)
     if (!keepsState) await this.#removeResources(previous)

@@ -1,18 +1,14 @@
-import type { ChildContext, JobDefinition } from '@gregor/jobs'
+import type { ChildContext, StoredJob } from '@gregor/jobs'
 import { SqlError } from '../sql-error.ts'
 import type { CallOutcome } from '../tables/calls.ts'
 import type { QueryConfig } from './query-config.ts'
+
+export type StoredQuery = StoredJob & { readonly config: QueryConfig }
 
 export interface UpstreamProgress {
   /** Whether the query, and each query before it in a chain, is running and has read its input to the end. */
   readonly isCurrent: boolean
   readonly watermarkMs: number | null
-}
-
-export interface RunSettings {
-  readonly stateBytesMax: number
-  /** The limit for DuckDB, which is part of the limit for the process. */
-  readonly memoryBytes: number
 }
 
 export interface QueryStatus {
@@ -26,7 +22,7 @@ export interface QueryStatus {
 
 /** What a running query can ask its broker. */
 export interface RunCalls {
-  'sql.settings': (input: null) => RunSettings
+  'sql.stateBytesMax': (input: null) => number
   /** Returns null if the topic is not the output of a query. */
   'sql.upstream': (input: { readonly topic: string }) => UpstreamProgress | null
   /** The topic's max.message.bytes. */
@@ -35,18 +31,19 @@ export interface RunCalls {
 
 /** What a statement can ask its broker. The broker checks the caller's permissions. */
 export interface StatementCalls {
-  'sql.query': (input: { readonly name: string }) => (JobDefinition<QueryConfig> & { readonly groupId: string }) | null
+  'sql.query': (input: { readonly name: string }) => { readonly job: StoredQuery; readonly groupId: string } | null
   'sql.queries': (input: null) => QueryStatus[]
   /** Throws unless the caller may create a query with this name and these inputs. */
   'sql.checkCreate': (input: {
     readonly name: string
     readonly topics: readonly string[]
-    readonly isNew: boolean
+    /** The owner of the query that is to be replaced. */
+    readonly owner: string | null
   }) => null
   'sql.registerSchema': (input: { readonly subject: string; readonly schema: string }) => number
   'sql.create': (input: { readonly name: string; readonly config: QueryConfig }) => null
   'sql.replace': (input: {
-    readonly previous: JobDefinition<QueryConfig>
+    readonly previous: StoredQuery
     readonly config: QueryConfig
     readonly keepState: boolean
   }) => null
@@ -63,4 +60,10 @@ export async function askBroker<Method extends keyof Calls>(
   const outcome = (await call(method, input)) as CallOutcome<ReturnType<Calls[Method]>>
   if (outcome.ok) return outcome.value
   throw new SqlError(outcome.error.kind, outcome.error.message)
+}
+
+/** What the broker sends to the process that follows a query. */
+export interface FollowRequest {
+  readonly sql: string
+  readonly memoryBytes: number
 }

@@ -1,10 +1,12 @@
 import { content, type HttpRequest, type HttpResponse, type Output, permissions } from '@gregor/http'
 import { Scanner } from '../continuous/statements/scanner.ts'
+import { isContinuousStatement } from '../continuous/statements/parse.ts'
 import { requireEngine } from '../io/engine-module.ts'
 import { sqlMetrics } from '../metrics.ts'
 import { lineOf } from '../query/result-writer.ts'
 import type { QueryFailure } from '../response-lines.ts'
 import { SqlError } from '../sql-error.ts'
+import { followedQueriesOf } from './continuous/followed-queries.ts'
 import { sqlErrorOf, statuses } from './failures.ts'
 import { queryProcessesOf, type QueryRun } from './query-processes.ts'
 
@@ -73,6 +75,6 @@ async function run(
     throw new SqlError('forbidden', 'This broker does not accept CREATE or DROP, because console.read.only is set.')
   // The broker's configs show paths of the host to the same callers.
   requireEngine({ showsPath: caller.may(permissions.cluster.describeConfigs) })
-  if (follow) throw new SqlError('unsupported', 'follow=true is not supported.')
+  if (follow && !isContinuousStatement(sql)) return followedQueriesOf(node).run({ caller, signal, sql, write })
   return queryProcessesOf(node).run({ caller, signal, sql, usesPushdown, write })
 }

@@ -8,6 +8,7 @@ import { limitErrors, type QueryLimits } from '../query/limits.ts'
 import type { StatementRequest } from '../query/statement.ts'
 import type { QueryFailure } from '../response-lines.ts'
 import { SqlError } from '../sql-error.ts'
+import { statementHandlers } from './continuous/statement-handlers.ts'
 import { tableHandlers } from './table-handlers.ts'
 
 const IDLE_MS = 30_000
@@ -134,7 +135,11 @@ class QueryProcesses {
     const [oldest] = this.#idle
     if (oldest && this.#idle.size + this.#running > this.#node.config.values['sql.max.concurrent.queries'])
       void this.#end(oldest)
-    const handlers = { ...tableHandlers(this.#node, caller), lines: (lines: Buffer) => process.write?.(lines) }
+    const handlers = {
+      ...tableHandlers(this.#node, caller),
+      ...statementHandlers(this.#node, caller),
+      lines: (lines: Buffer) => process.write?.(lines)
+    }
     const child = startChild({
       entry: entryFile('query-process'),
       caller,

@@ -2,34 +2,18 @@ import { err, ok } from '@gregor/base'
 import { nearestName } from '@gregor/config'
 import { type Caller, HttpError, type HttpNode, permissions, topicConfigOf } from '@gregor/http'
 import { readRulesOf, registryOf, type ResolvedSchema } from '@gregor/registry'
+import { declaredColumns } from './continuous/stored-queries.ts'
 import { sqlErrorOf } from './failures.ts'
+import { type HandlersOf, type OutcomeHandlers, withOutcomes } from './outcomes.ts'
 import { asTyped } from '../engine/quote.ts'
 import { SqlError } from '../sql-error.ts'
-import type { CallOutcome, TableCalls, TopicFacts } from '../tables/calls.ts'
+import type { TableCalls, TopicFacts } from '../tables/calls.ts'
 
-type Handlers = {
-  readonly [Method in keyof TableCalls]: (
-    input: Parameters<TableCalls[Method]>[0]
-  ) => Promise<ReturnType<TableCalls[Method]>>
-}
+/** Returns the broker's side of `TableCalls`. */
+export const tableHandlers = (node: HttpNode, caller: Caller): OutcomeHandlers =>
+  withOutcomes(handlersFor(node, caller))
 
-/** Returns the broker's side of `TableCalls`. Failures are returned as values, so that they keep their kind. */
-export function tableHandlers(
-  node: HttpNode,
-  caller: Caller
-): Record<string, (input: unknown) => Promise<CallOutcome<unknown>>> {
-  const entries = Object.entries(handlersFor(node, caller)).map(([method, handle]) => [
-    method,
-    (input: unknown) =>
-      handle(input as never).then(ok, (error: unknown) => {
-        const { kind, message } = sqlErrorOf(error)
-        return err({ kind, message })
-      })
-  ])
-  return Object.fromEntries(entries) as ReturnType<typeof tableHandlers>
-}
-
-function handlersFor(node: HttpNode, caller: Caller): Handlers {
+function handlersFor(node: HttpNode, caller: Caller): HandlersOf<TableCalls> {
   const readableTopics = (): string[] =>
     Array.from(node.metadata.image.topics.values(), ({ name }) => name).filter(
       (name) => !name.startsWith('__') && caller.may(permissions.topic.read, name)
@@ -54,10 +38,11 @@ function handlersFor(node: HttpNode, caller: Caller): Handlers {
       throw new SqlError('not-found', `Topic ${topic} does not exist. ${hint}`)
     },
     async 'sql.schemas'({ topic }) {
+      const declared = caller.may(permissions.topic.read, topic) ? await declaredColumns(node, topic) : undefined
       const [value, key] = await Promise.all(
         ['value', 'key'].map((field) => newestSchema(node, caller, `${topic}-${field}`))
       )
-      return { value: value?.source ?? null, hasKeySchema: key !== undefined }
+      return { value: value?.source ?? null, hasKeySchema: key !== undefined, declared }
     },
     async 'sql.schema'({ tag, subject }) {
       try {

@@ -1,6 +1,9 @@
 // The entry point of the process that runs queries that end, one at a time.
 import { connectToBroker } from '@gregor/jobs/child'
+import { answerStatement } from '../continuous/statements/answer.ts'
+import { isContinuousStatement } from '../continuous/statements/parse.ts'
 import { runStatement, type StatementRequest } from '../query/statement.ts'
+import { DuckDatabase } from './duckdb.ts'
 import { EngineThread } from './engine-thread.ts'
 import { entryFile } from './entry-files.ts'
 
@@ -11,6 +14,8 @@ const bridge = connectToBroker({
     const stop = new AbortController()
     const context = bridge.openContext(stop.signal)
     try {
+      if (isContinuousStatement(request.sql))
+        return await answerStatement(context, () => DuckDatabase.open(), request.sql)
       return await runStatement(context, (options) => engine.open(options), request)
     } finally {
       stop.abort()

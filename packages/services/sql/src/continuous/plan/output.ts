@@ -15,7 +15,9 @@ export function streamOutput(plan: PlanBuilder, stage: Stage, columns: readonly 
       'The rows of this query change after they are written, and a stream can only append. Use CREATE MATERIALIZED VIEW. For a stream, group by the window_start of tumble(…), or read a compacted topic with history(topic).'
     )
   const { origin } = stage
-  const order = origin && !origin.isInOrder ? [origin.partition, origin.offset] : []
+  // A step may close many windows. They are written in order, so that a query that reads them finds none late.
+  const times = union(columns.map(({ id }) => id).filter((id) => plan.types.of(id).startsWith('TIMESTAMP')))
+  const order = !origin ? times : origin.isInOrder ? [] : [origin.partition, origin.offset]
   const { rows } = stage.emit(union(columns.map(({ id }) => id), origin ? [origin.timestamp, origin.key, origin.partition] : [], order))
   const source = origin ? `${origin.timestamp} AS __timestamp, ${origin.key} AS __key, ${origin.partition} AS __partition` : NO_ORIGIN
   const sorted = order.length > 0 ? `(FROM ${rows} ORDER BY ${order.join(', ')})` : rows

@@ -9,21 +9,15 @@ import { canonical } from './tables.ts'
 export function recordsSelect(plan: Plan, kind: QueryKind): string {
   const value = jsonObjectOf(plan.output.columns)
   const time = 'CASE WHEN isfinite(__timestamp) AND epoch_ms(__timestamp) >= 0 THEN epoch_ms(__timestamp) END'
-  if (kind === 'stream') return `SELECT __key, ${value}, ${time}, __partition FROM ${resultsOf(plan, kind)}`
+  if (kind === 'stream') return `SELECT __key, ${value}, ${time}, __partition FROM (${plan.output.select})`
   // A view's records get the time of writing. Event times would make the order of a key's versions ambiguous.
-  return `SELECT ${viewKey(plan)}, CASE WHEN NOT __deleted THEN ${value} END, NULL, NULL FROM ${resultsOf(plan, kind)}`
+  return `SELECT ${viewKey(plan)}, CASE WHEN NOT __deleted THEN ${value} END, NULL, NULL FROM (${plan.output.select})`
 }
 
 /** Like `recordsSelect`, but each value is a line of the response to a `follow=true` request. */
 export function linesSelect(plan: Plan, kind: QueryKind): string {
   const line = `concat(if(__deleted, '{"deleted":', '{"row":'), ${jsonArrayOf(plan.output.columns)}, '}', chr(10))`
-  return `SELECT ${kind === 'view' ? viewKey(plan) : 'NULL::VARCHAR'}, ${line}, NULL, NULL FROM ${resultsOf(plan, kind)}`
-}
-
-/** A step may close many windows. They are written in order, so that a query that reads them finds none late. */
-function resultsOf({ output, inputs }: Plan, kind: QueryKind): string {
-  const isTimed = inputs.every(({ role, eventTime }) => role === 'stream' && eventTime !== undefined)
-  return kind === 'stream' && isTimed ? `(FROM (${output.select}) ORDER BY __timestamp)` : `(${output.select})`
+  return `SELECT ${kind === 'view' ? viewKey(plan) : 'NULL::VARCHAR'}, ${line}, NULL, NULL FROM (${plan.output.select})`
 }
 
 function viewKey({ output }: Plan): string {

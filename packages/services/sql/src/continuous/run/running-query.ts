@@ -50,7 +50,6 @@ export class RunningQuery {
   #steps = 0
   #nextStepAtMs = 0
   #nextEmptyStepAtMs = 0
-  #isPlanSound = false
   /** Set after a step that held the watermark back. */
   #mustCloseWindows = false
 
@@ -70,6 +69,8 @@ export class RunningQuery {
 
   /** Runs the next step when it is due. Returns undefined after a short wait if there is nothing to do. */
   async next(): Promise<Progress | undefined> {
+    // The first step has no records. It gives the first row of a view such as `count(*)`, and shows that the plan runs.
+    if (this.#steps === 0) return this.#run([], { movesWatermark: false })
     if (this.#nextStepAtMs > this.#nowMs()) await this.#context.pause(this.#nextStepAtMs - this.#nowMs())
     this.#alarm.reset()
     this.reader.check()
@@ -117,7 +118,6 @@ export class RunningQuery {
       this.#limit = Math.ceil(count / 2)
       if (!isSuspect) return { rows: PackedRows.none, rejections: [], portions: [], hasBacklog: true }
       if (error.blame === undefined) throw error
-      if (!this.#isPlanSound) await this.#run([], { movesWatermark: false })
       const portion = portions.find(({ count }) => count > 0)!
       const { records, endOffset } = portion.slices[0]!
       const offset = Math.min(records.batches[0]!.lastOffset, endOffset - 1)
@@ -156,7 +156,6 @@ export class RunningQuery {
       watermark.currentMs,
       (times) => (movesWatermark ? watermark.after(times, ({ hasBuffered }) => hasBuffered) : watermark.currentMs)
     )
-    this.#isPlanSound = true
     watermark.advance(watermarkMs, times, this.#nowMs())
     return this.#advance(portions, rows, rejections)
   }

@@ -152,6 +152,18 @@ export const nodeKeys = configKeys({
     own: true,
     doc: 'How long one SQL query may run, including the time that its client takes to receive the result.'
   }),
+  'sql.max.followed.queries': intKey({
+    defaultValue: 4,
+    min: 0,
+    own: true,
+    doc: 'How many SQL queries with follow=true this broker runs at the same time. Each has a process of its own.'
+  }),
+  'sql.state.max.bytes': longKey({
+    defaultValue: 1024 ** 3,
+    min: 1024,
+    own: true,
+    doc: 'How large the state of one continuous query may grow. The query stops when it reaches this size.'
+  }),
   'sql.max.concurrent.queries': intKey({
     defaultValue: 2,
     min: 1,

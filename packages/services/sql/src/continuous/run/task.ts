@@ -1,0 +1,99 @@
+import { sizeText } from '@gregor/base/format'
+import { retry } from '@gregor/client'
+import type { TaskContext } from '@gregor/jobs'
+import type { AppendableDatabase } from '../../engine/database.ts'
+import { SqlError } from '../../sql-error.ts'
+import { askBroker } from '../calls.ts'
+import { planQuery } from '../plan/plan-query.ts'
+import { type QueryConfig, queryTextOf, rejectedTopicOf } from '../query-config.ts'
+import { CommitLoop } from './commit-loop.ts'
+import { Committer } from './committer.ts'
+import { InputLostError } from './input-errors.ts'
+import { recordsSelect } from './output-rows.ts'
+import { restore } from './restore.ts'
+import { Stepper } from './stepper.ts'
+
+/** The batch header, the record's own fields, and a schema id. */
+const RECORD_OVERHEAD_BYTES = 128
+
+/** Runs one task of a continuous query until the context stops. */
+export async function runQueryTask(
+  context: TaskContext<QueryConfig>,
+  openDatabase: () => Promise<AppendableDatabase>
+): Promise<void> {
+  const { config } = context.job
+  if (config.version !== 1) throw new Error('The query was created by a newer version of Gregor. Upgrade this broker.')
+  const database = await openDatabase()
+  try {
+    await run(context, database)
+  } catch (error) {
+    if (error instanceof InputLostError) {
+      const effect = config.hasState || config.kind === 'view' ? 'compute it anew from' : 'continue with'
+      throw new Error(
+        `${error.message} To ${effect} the remaining records, run the query's statement again with CREATE OR REPLACE.`,
+        { cause: error }
+      )
+    }
+    if (error !== context.stopping.reason) throw error
+  } finally {
+    database.close()
+  }
+}
+
+async function run(context: TaskContext<QueryConfig>, database: AppendableDatabase): Promise<void> {
+  const { job, task, stateTopic } = context
+  const { name, config } = job
+  const bytesMaxOf = async (topic: string) =>
+    (await askBroker(context, 'sql.messageBytesMax', { topic })) - RECORD_OVERHEAD_BYTES
+  await checkOutput(context)
+  const committer = new Committer(context, await bytesMaxOf(rejectedTopicOf(name)))
+  const tables = new Map(config.tables.map((table) => [table.topic, table]))
+  const [plan] = await Promise.all([
+    planQuery(database, queryTextOf(config), tables),
+    committer.fence(),
+    context.createStateTopic()
+  ])
+  const stepper = new Stepper(context, database, {
+    plan,
+    select: recordsSelect(plan, config.kind),
+    rowBytesMax: await bytesMaxOf(name)
+  })
+  await stepper.createTables()
+  const onProgress = (restoredPercent: number) => context.report({ phase: 'restoring', details: { restoredPercent } })
+  const restored = await restore(context, database, { topic: stateTopic, task, state: plan.state, onProgress })
+  const stateBytesMax = await askBroker(context, 'sql.stateBytesMax', null)
+  const checkState = (bytes: number): void => {
+    if (bytes <= stateBytesMax) return
+    const sizes = `${sizeText(bytes)}, and sql.state.max.bytes allows ${sizeText(stateBytesMax)}`
+    const ways = `Raise that setting, keep less with a window or a retention, or hand the query over with \`gregor sql flink ${name}\`.`
+    throw new SqlError('limit', `The query's state has grown to ${sizes}. ${ways}`)
+  }
+  try {
+    if (restored.checkpoint === undefined && config.kind === 'view') await committer.clearView()
+    await new CommitLoop(context, {
+      plan,
+      database,
+      stepper,
+      committer,
+      restored,
+      checkState,
+      checkOutput: () => checkOutput(context)
+    }).run()
+  } catch (error) {
+    await committer.abort()
+    throw error
+  }
+}
+
+/** A view only writes changes, so it would stay incomplete in a new topic. */
+async function checkOutput(context: TaskContext<QueryConfig>): Promise<void> {
+  const { name, config } = context.job
+  if (config.kind !== 'view') return
+  const { topics } = await retry(context, () => context.cluster.metadata([name]))
+  const { topicId, partitions } = topics[0]!
+  if (partitions.length === 0 || topicId === config.output.topicId) return
+  throw new SqlError(
+    'invalid',
+    `Topic ${name} was recreated. To fill it again, run the view's statement with CREATE OR REPLACE.`
+  )
+}

@@ -1,0 +1,70 @@
+import type { ChildContext } from '@gregor/jobs'
+import type { AppendableDatabase, Column } from '../../engine/database.ts'
+import { SqlError } from '../../sql-error.ts'
+import { askBroker, type QueryStatus } from '../calls.ts'
+import { kindText, rejectedTopicOf } from '../query-config.ts'
+import { createQuery, type Done } from './create.ts'
+import { createText, type DropStatement, parseStatement } from './parse.ts'
+
+export interface Listing {
+  readonly columns: readonly Column[]
+  readonly rows: readonly (readonly unknown[])[]
+}
+
+/** Runs a statement for which `isContinuousStatement` is true. */
+export async function executeStatement(
+  context: ChildContext,
+  database: AppendableDatabase,
+  text: string
+): Promise<Done | Listing> {
+  const statement = parseStatement(text)
+  if (statement.type === 'create') return createQuery(context, database, statement)
+  if (statement.type === 'drop') return dropQuery(context, statement)
+  if (statement.type === 'show-queries') {
+    const queries = await askBroker(context, 'sql.queries', null)
+    return {
+      columns: queryColumns.map(([name, type]) => ({ name, type })),
+      rows: queries.map((query) => queryColumns.map(([, , valueOf]) => valueOf(query) ?? null))
+    }
+  }
+  const { name, namePosition } = statement
+  const job = (await askBroker(context, 'sql.query', { name }))?.job
+  if (job === undefined) throw unknownQuery(name, namePosition)
+  return { columns: [{ name: 'statement', type: 'VARCHAR' }], rows: [[createText(name, job.config)]] }
+}
+
+const queryColumns: readonly (readonly [name: string, type: string, valueOf: (query: QueryStatus) => unknown])[] = [
+  ['name', 'VARCHAR', ({ name }) => name],
+  ['kind', 'VARCHAR', ({ config }) => kindText(config.kind)],
+  ['state', 'VARCHAR', ({ state }) => state],
+  ['lag', 'BIGINT', ({ lag }) => lag],
+  ['watermark', 'TIMESTAMP', ({ details }) => details['watermark']],
+  ['state_bytes', 'BIGINT', ({ details }) => details['stateBytes']],
+  ['rejected', 'BIGINT', ({ details }) => details['rejectedRecords']],
+  ['error', 'VARCHAR', ({ error }) => error]
+]
+
+async function dropQuery(
+  context: ChildContext,
+  { name, kind, mayBeMissing, namePosition }: DropStatement
+): Promise<Done> {
+  const job = (await askBroker(context, 'sql.query', { name }))?.job
+  if (job === undefined && mayBeMissing)
+    return { message: `There is no ${kindText(kind)} ${name}, so nothing was dropped.` }
+  if (job === undefined) throw unknownQuery(name, namePosition)
+  const actual = kindText(job.config.kind)
+  if (job.config.kind !== kind)
+    throw new SqlError('invalid', `${name} is a ${actual}. Use DROP ${actual.toUpperCase()} ${name}.`, namePosition)
+  const readers = (await askBroker(context, 'sql.queries', null)).filter(({ config }) =>
+    config.tables.some(({ topic }) => topic === name)
+  )
+  await askBroker(context, 'sql.drop', { name })
+  const topics = `${name} and ${rejectedTopicOf(name)}`
+  return {
+    message: `Dropped the ${actual} ${name}. The topics ${topics} are kept; \`gregor topics delete\` removes them.`,
+    warnings: readers.map((reader) => `The query ${reader.name} reads ${name}, and gets no more records from it.`)
+  }
+}
+
+const unknownQuery = (name: string, position: number): SqlError =>
+  new SqlError('not-found', `There is no continuous query ${name}. SHOW QUERIES lists them.`, position)

@@ -1,0 +1,25 @@
+import type { QueryStatus, UpstreamProgress } from './calls.ts'
+
+/** A query that is up to date can still appear this far behind, because fetches and reports are periodic. */
+const SECONDS_BEHIND_MAX = 2
+
+/** Returns how far the query that writes `topic` has got. A query without event time passes on that of its inputs. */
+export function upstreamProgress(
+  topic: string,
+  queries: readonly QueryStatus[],
+  seen: readonly string[] = []
+): UpstreamProgress | null {
+  const query = queries.find(({ name }) => name === topic)
+  if (query === undefined || seen.includes(topic)) return null
+  const { watermark, secondsBehind } = query.details
+  const earlier = query.config.starts.flatMap(({ topic: input, role }) =>
+    role === 'stream' ? (upstreamProgress(input, queries, [...seen, topic]) ?? []) : []
+  )
+  const isCurrent = query.state === 'running' && Number(secondsBehind) <= SECONDS_BEHIND_MAX
+  const watermarks =
+    typeof watermark === 'string' ? [Date.parse(watermark)] : earlier.flatMap(({ watermarkMs }) => watermarkMs ?? [])
+  return {
+    isCurrent: isCurrent && earlier.every((progress) => progress.isCurrent),
+    watermarkMs: watermarks.length === 0 ? null : Math.min(...watermarks)
+  }
+}

@@ -1,0 +1,65 @@
+import { type Caller, type HttpNode, permissions } from '@gregor/http'
+import { groupIdOf, jobsOf, requireChange } from '@gregor/jobs'
+import { registryOf } from '@gregor/registry'
+import type { StatementCalls, StoredQuery } from '../../continuous/calls.ts'
+import { rejectedTopicOf, SQL_JOB_KIND } from '../../continuous/query-config.ts'
+import { cycleOf } from '../../continuous/statements/cycles.ts'
+import { SqlError } from '../../sql-error.ts'
+import { type HandlersOf, type OutcomeHandlers, withOutcomes } from '../outcomes.ts'
+import { runHandlers } from './run-handlers.ts'
+import { queryStatuses } from './stored-queries.ts'
+
+/** Returns the broker's side of `StatementCalls` and `RunCalls`. */
+export function statementHandlers(node: HttpNode, caller: Caller): OutcomeHandlers {
+  const handlers = withOutcomes({
+    async 'sql.query'({ name }) {
+      const job = await jobsOf(node).get(caller, name)
+      if (job === undefined) return null
+      if (job.kind !== SQL_JOB_KIND) throw new SqlError('invalid', `${name} is the name of a job that is not a query.`)
+      return { job: job as StoredQuery, groupId: groupIdOf(job) }
+    },
+    'sql.queries': () => queryStatuses(node, caller),
+    async 'sql.checkCreate'({ name, topics, owner }) {
+      for (const topic of [name, rejectedTopicOf(name)]) caller.require(permissions.topic.write, topic)
+      // A view reads its topic to find the keys that it has to delete.
+      caller.require(permissions.topic.read, name)
+      if (owner === null) await jobsOf(node).checkCreate(caller, name)
+      else requireChange(caller, { owner })
+      await checkCycles(node, name, topics)
+      return null
+    },
+    'sql.registerSchema': async ({ subject, schema }) =>
+      (await registryOf(node).register(caller, subject, { schema, schemaType: 'JSON' })).id,
+    async 'sql.create'({ name, config }) {
+      await jobsOf(node).create(caller, { name, kind: SQL_JOB_KIND, config, taskCount: config.options.tasks ?? 1 })
+      return null
+    },
+    async 'sql.replace'({ previous, config, keepState }) {
+      await jobsOf(node).replace(caller, previous, {
+        config,
+        taskCount: previous.taskCount,
+        keepState,
+        isStateOnlyOffsets: !previous.config.hasState
+      })
+      return null
+    },
+    async 'sql.drop'({ name }) {
+      await jobsOf(node).delete(caller, name)
+      return null
+    }
+  } satisfies HandlersOf<StatementCalls>)
+  return { ...runHandlers(node, caller), ...handlers }
+}
+
+async function checkCycles(node: HttpNode, name: string, topics: readonly string[]): Promise<void> {
+  const queries = await queryStatuses(node, node.self)
+  const inputs = new Map(queries.map((query) => [query.name, query.config.tables.map(({ topic }) => topic)]))
+  const cycle = cycleOf(name, topics, (query) => inputs.get(query))
+  if (cycle === undefined) return
+  // The queries in between may belong to others, so they are not named.
+  const through = cycle.length > 1 ? `, through ${cycle[0]}` : ''
+  throw new SqlError(
+    'invalid',
+    `The query would read its own output${through}, and so would never end. Choose another name.`
+  )
+}

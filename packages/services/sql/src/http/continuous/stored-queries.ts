@@ -1,0 +1,25 @@
+import type { Caller, HttpNode } from '@gregor/http'
+import { type JobDefinition, jobsOf } from '@gregor/jobs'
+import type { QueryStatus } from '../../continuous/calls.ts'
+import { type QueryConfig, rejectedTopicOf, SQL_JOB_KIND } from '../../continuous/query-config.ts'
+import type { Column } from '../../engine/database.ts'
+
+/** Looks a query up regardless of permissions. */
+export async function storedQuery(node: HttpNode, name: string): Promise<JobDefinition<QueryConfig> | undefined> {
+  const job = await jobsOf(node).get(node.self, name)
+  return job?.kind === SQL_JOB_KIND ? (job as JobDefinition<QueryConfig>) : undefined
+}
+
+export async function queryStatuses(node: HttpNode, caller: Caller): Promise<QueryStatus[]> {
+  const jobs = await jobsOf(node).list(caller)
+  return jobs
+    .filter(({ kind }) => kind === SQL_JOB_KIND)
+    .map((job) => ({ ...job, config: job.config as unknown as QueryConfig }))
+}
+
+/** Returns the columns of a topic that a query writes. They are exact, and known before the topic has any record. */
+export async function declaredColumns(node: HttpNode, topic: string): Promise<readonly Column[] | undefined> {
+  // Each query has this topic, so most lookups need not read the jobs.
+  if (node.metadata.image.topicByName(rejectedTopicOf(topic)) === undefined) return undefined
+  return (await storedQuery(node, topic))?.config.output.columns
+}

@@ -1,0 +1,22 @@
+// The entry point of the process that serves one `follow=true` request. The broker ends it when the client leaves.
+import { connectToBroker } from '@gregor/jobs/child'
+import type { FollowRequest } from '../continuous/calls.ts'
+import { followQuery } from '../continuous/run/follow.ts'
+import { ResultWriter } from '../query/result-writer.ts'
+import { failureOf } from '../query/statement.ts'
+import { DuckDatabase } from './duckdb.ts'
+
+/** The rest of the limit is for Node, fetched records and results. */
+const ENGINE_MEMORY_SHARE = 0.5
+
+const bridge = connectToBroker({
+  async follow({ sql, memoryBytes }: FollowRequest) {
+    const writer = new ResultWriter((bytes) => bridge.call('lines', bytes))
+    try {
+      const database = await DuckDatabase.open({ memoryBytes: memoryBytes * ENGINE_MEMORY_SHARE })
+      return await followQuery(bridge, database, sql, (lines) => writer.write(lines))
+    } catch (error) {
+      return failureOf(error, sql)
+    }
+  }
+})
