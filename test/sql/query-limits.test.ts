@@ -23,7 +23,7 @@ const settings = [
     'sql.query.memory.max.bytes': `${256 * MIB}`,
     'sql.max.concurrent.queries': '1'
   },
-  { 'sql.query.timeout.ms': '1000', 'console.read.only': 'true' }
+  { 'sql.query.timeout.ms': '1000' }
 ]
 let cluster: TestCluster
 
@@ -97,13 +97,6 @@ describe('limits', () => {
     await until('the query spills', async () => (await spills(1).catch(() => [])).length > 0)
     expect((await running).rows).toHaveLength(1)
     expect(await spills(1)).toEqual([])
-  })
-
-  test('a read-only broker refuses changes, and still parses queries', async () => {
-    const refusal = { status: 403, error: { message: expect.stringContaining('console.read.only') } }
-    expect(await trySql(cluster, '/* new */ create STREAM s AS FROM big', { broker: 3 })).toMatchObject(refusal)
-    // This broker's time limit may be too short for a process to start.
-    expect((await trySql(cluster, 'SELECT 1', { broker: 3 })).status).not.toBe(403)
   })
 })
 

@@ -1,11 +1,9 @@
 import { content, type HttpRequest, type HttpResponse, type Output, permissions } from '@gregor/http'
-import { Scanner } from '../continuous/statements/scanner.ts'
 import { isContinuousStatement } from '../continuous/statements/parse.ts'
 import { requireEngine } from '../io/engine-module.ts'
 import { sqlMetrics } from '../metrics.ts'
 import { lineOf } from '../query/result-writer.ts'
 import type { QueryFailure } from '../response-lines.ts'
-import { SqlError } from '../sql-error.ts'
 import { followedQueriesOf } from './continuous/followed-queries.ts'
 import { sqlErrorOf, statuses } from './failures.ts'
 import { queryProcessesOf, type QueryRun } from './query-processes.ts'
@@ -63,16 +61,12 @@ async function outcomeOf(
   return failure
 }
 
-const isChange = (sql: string): boolean => ['CREATE', 'DROP'].some((word) => new Scanner(sql).accept(word))
-
 async function run(
   { node, caller, signal }: HttpRequest,
   statement: SqlRequest,
   write: QueryRun['write']
 ): Promise<QueryFailure | undefined> {
   const { sql, follow = false, usesPushdown = true } = statement
-  if (node.config.values['console.read.only'] && isChange(sql))
-    throw new SqlError('forbidden', 'This broker does not accept CREATE or DROP, because console.read.only is set.')
   // The broker's configs show paths of the host to the same callers.
   requireEngine({ showsPath: caller.may(permissions.cluster.describeConfigs) })
   if (follow && !isContinuousStatement(sql)) return followedQueriesOf(node).run({ caller, signal, sql, write })

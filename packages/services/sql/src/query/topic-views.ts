@@ -53,10 +53,10 @@ export async function createViews(
 const lastOfEachKey = (records: string): string => `(
   FROM (
     FROM (
-      FROM ${records} WHERE _key IS NOT NULL
+      SELECT *, _value IS NULL AS __is_tombstone FROM ${records} WHERE _key IS NOT NULL
       QUALIFY row_number() OVER (PARTITION BY _key, _partition ORDER BY _offset DESC) = 1
     ) QUALIFY row_number() OVER (PARTITION BY _key ORDER BY _timestamp DESC, _partition DESC) = 1
-  ) WHERE _value IS NOT NULL
+  ) WHERE NOT __is_tombstone
 )`
 
 /** Replaces the empty tables with scans of their topics. With `select`, its filters narrow the scans. */

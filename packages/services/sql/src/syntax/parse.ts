@@ -21,7 +21,7 @@ export async function parseSelect(db: Database, text: string): Promise<Query> {
   }) as Parsed
   if (parsed.error) {
     if (parsed.error_message.startsWith('Only SELECT'))
-      throw new SqlError('unsupported', 'Only SELECT is supported here. For PIVOT, list the values with IN (…).')
+      throw new SqlError('unsupported', `Only SELECT is supported here.${adviceFor(text)}`)
     const position = parsed.position === undefined ? undefined : indexOf(Number(parsed.position))
     const message = parsed.error_message.replace(/^./, (first) => first.toUpperCase()).replace(/\.?$/, '.')
     throw new SqlError('syntax', message, position)
@@ -30,6 +30,11 @@ export async function parseSelect(db: Database, text: string): Promise<Query> {
   if (!statement) throw new SqlError('syntax', 'The statement is empty. Write a SELECT.', 0)
   if (others.length > 0) throw new SqlError('invalid', 'The text has several statements. Send one at a time.')
   return statement.node
+}
+
+function adviceFor(text: string): string {
+  if (/^\s*INSERT\b/i.test(text)) return ' To write records, use `gregor produce` or CREATE STREAM.'
+  return /\bPIVOT\b/i.test(text) ? ' For PIVOT, list the values with IN (…).' : ''
 }
 
 /** JavaScript writes 10.0 as 10, which DuckDB does not accept for a double. */

@@ -1,12 +1,11 @@
 import { SqlError } from '../sql-error.ts'
 import { baseTable, columnRef } from './build.ts'
-import type { BaseTable, Expression, Query, Select, Star, TableFunction, TableRef } from './tree.ts'
+import { tableArgument, type TopicUse, topicUseOf } from './topics.ts'
+import type { Expression, Query, Select, Star, TableFunction, TableRef } from './tree.ts'
 import { isQuery, mapExpressions, mapFields, mapTableRefs, tableRefsIn } from './walk.ts'
 
 /** One place where a query reads a topic. */
-export interface TopicRef {
-  readonly topic: string
-  readonly mode: 'default' | 'history' | 'latest'
+export interface TopicRef extends TopicUse {
   /** The name of the view that the rewritten query reads instead. */
   readonly view: string
   readonly position: number | undefined
@@ -27,9 +26,10 @@ export function replaceTopics(query: Query, hidden: readonly string[]): { query:
   }
   const replaced = mapTableRefs(query, (table, commonTables): TableRef => {
     if (table.type !== 'BASE_TABLE' && table.type !== 'TABLE_FUNCTION') return table
-    const ref = topicOf(table)
-    if (ref === undefined) return table
-    if (ref.mode === 'default' && commonTables.has(ref.topic.toLowerCase())) return table
+    const source = sourceOf(table)
+    const use = source && topicUseOf(source, commonTables)
+    if (use === undefined) return table
+    const ref = { ...use, position: source!.query_location }
     const alias = table.alias || ref.topic
     if (table.type === 'TABLE_FUNCTION' && windowFunctions.has(nameOf(table))) {
       const operands = table.function.arguments.with(0, { name: '', expression: columnRef(add(ref)) })
@@ -44,23 +44,11 @@ export function replaceTopics(query: Query, hidden: readonly string[]): { query:
 
 const nameOf = (table: TableFunction): string => table.function.function_name.toLowerCase()
 
-function topicOf(table: BaseTable | TableFunction): Omit<TopicRef, 'view'> | undefined {
-  const position = table.query_location
-  if (table.type === 'BASE_TABLE') return { topic: table.qualified_name.path.join('.'), mode: 'default', position }
-  const call = windowFunctions.has(nameOf(table)) ? table.function.arguments[0]?.expression : table.function
-  const mode = call?.class === 'FUNCTION' ? call.function_name.toLowerCase() : undefined
-  if (call?.class !== 'FUNCTION' || (mode !== 'history' && mode !== 'latest')) {
-    const topic = nameIn(call)
-    return topic === undefined ? undefined : { topic, mode: 'default', position: call?.query_location ?? position }
-  }
-  const topic = call.arguments.length === 1 ? nameIn(call.arguments[0]!.expression) : undefined
-  if (topic !== undefined) return { topic, mode, position }
-  throw new SqlError('invalid', `${mode} takes the name of one topic, as in ${mode}("my-topic").`, position)
-}
-
-function nameIn(expression: Expression | undefined): string | undefined {
-  if (expression?.class === 'COLUMN_REF') return expression.column_names.join('.')
-  return expression?.class === 'CONSTANT' && expression.literal.kind === 'STRING' ? expression.literal.text : undefined
+/** Returns the table that a window function reads, or else the table itself. */
+function sourceOf(table: TableRef): TableRef | undefined {
+  if (table.type !== 'TABLE_FUNCTION' || !windowFunctions.has(nameOf(table))) return table
+  const [first] = table.function.arguments
+  return first && tableArgument(first.expression)
 }
 
 function hideColumns<Node>(node: Node, hidden: readonly string[]): Node {
@@ -103,8 +91,8 @@ function hiddenColumnsOf(table: TableRef, hidden: readonly string[]): HiddenColu
     const visible = table.join_type === 'SEMI' || table.join_type === 'ANTI' ? left : [...left, ...right]
     return visible.filter(({ column }) => !table.using_columns.some((name) => isSameName(name, column)))
   }
-  const first = table.type === 'TABLE_FUNCTION' ? nameIn(table.function.arguments[0]?.expression) : undefined
-  if (!(table.type === 'BASE_TABLE' ? table.table_name : first)?.startsWith(VIEW_PREFIX)) return []
+  const source = sourceOf(table)
+  if (source?.type !== 'BASE_TABLE' || !source.table_name.startsWith(VIEW_PREFIX)) return []
   return hidden.map((column) => ({ catalog: '', schema: '', table: table.alias, column }))
 }
 

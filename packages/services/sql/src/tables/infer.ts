@@ -12,7 +12,7 @@ import type { ValueType } from '@gregor/schemas/engine'
 import { groupBy } from '@gregor/base'
 import { columnsOf, textColumns, type ValueColumns } from './columns.ts'
 import { nonFiniteNames } from './decode/scalar-readers.ts'
-import { parseTimestamp } from './decode/times.ts'
+import { isTimestamp } from './decode/times.ts'
 
 const COLUMNS_MAX = 1000
 /** A nested object with more distinct keys is treated as a map. */
@@ -49,7 +49,7 @@ function typeOf(all: readonly Json[], depth: number): ValueType {
     case 'boolean':
       return { kind }
     case 'string':
-      return { kind: strings.every((text) => parseTimestamp(text) !== undefined) ? 'timestamp' : kind }
+      return { kind: strings.every(isTimestamp) ? 'timestamp' : kind }
     case 'number':
       return numberType(values)
     case 'array':

@@ -65,6 +65,8 @@ describe('values', () => {
     ['DECIMAL(4,2)', '-1.5', '-1.5'],
     ['DECIMAL(38,6)', '12345678901234567890.123456', '12345678901234567890.123456'],
     ['FLOAT', '1.1', '1.1'],
+    ['TIMESTAMP', '"9999-12-31T23:59:59.999999999Z"', '"9999-12-31T23:59:59.999999Z"'],
+    ['TIMESTAMP', '"2026-01-01T00:00\\u002b0130"', '"2025-12-31T22:30:00Z"'],
     ['DOUBLE[]', '["NaN","-Infinity",null]', '["NaN","-Infinity",null]'],
     ['TIMESTAMP', '"2026-01-02T03:04:05.25+02:00"', '"2026-01-02T01:04:05.25Z"'],
     ['MAP(VARCHAR, TIMESTAMP)', '{"k":"1969-12-31 23:59:59"}', '{"k":"1969-12-31T23:59:59Z"}'],
@@ -88,6 +90,9 @@ describe('values', () => {
     ['DOUBLE', '1e999'],
     ['VARCHAR', '{"x":1}'],
     ['BOOLEAN', '1'],
+    ['TIMESTAMP', '"2026-01-01T24:00:00"'],
+    ['TIMESTAMP', '"2026-01-01T00:00:00 PST"'],
+    ['TIMESTAMP', '"2026-01-01"'],
     ['TIMESTAMP', '"2026-02-30T00:00:00Z"']
   ])('%s reports %s as an error', async (type, json) => {
     expect(parsed(await load(db, column(type), [`{"a":${json}}`]))).toEqual([

@@ -1,10 +1,9 @@
 import { parseDecimal, scaledInteger } from '@gregor/schemas'
 import { type ColumnPlace, ColumnReader } from './column-reader.ts'
 import { type JsonCursor, literals, QUOTE, startsNumber } from './json-cursor.ts'
-import { parseDate, parseTime, parseTimestamp } from './times.ts'
+import { DAY_MICROS, parseDate, parseTime, parseTimestamp } from './times.ts'
 import { StringVector, Vector } from './vector.ts'
 
-const DAY_MICROS = 86_400e6
 const DIGITS_MAX = 39
 
 export function scalarReader(place: ColumnPlace): ColumnReader {
@@ -43,10 +42,8 @@ export function scalarReader(place: ColumnPlace): ColumnReader {
   }
 }
 
-function parseTimeOfDay(text: string): number | undefined {
-  const micros = parseTime(text)
-  return micros === undefined ? undefined : (micros + DAY_MICROS) % DAY_MICROS
-}
+const parseTimeOfDay = (bytes: Uint8Array, start: number, end: number): number =>
+  (parseTime(bytes, start, end) + DAY_MICROS) % DAY_MICROS
 
 function decimalReader(place: ColumnPlace, precision: number, scale: number): ColumnReader {
   const max = 10n ** BigInt(precision) - 1n
@@ -153,18 +150,28 @@ class AnyReader extends ColumnReader<StringVector> {
   }
 }
 
-class TimeReader extends ColumnReader {
-  readonly #parse: (text: string) => number | bigint | undefined
+/** Returns NaN if the text does not have the expected form. */
+type ParseTime = (bytes: Uint8Array, start: number, end: number) => number | bigint
 
-  constructor(place: ColumnPlace, vector: Vector, parse: (text: string) => number | bigint | undefined) {
+class TimeReader extends ColumnReader {
+  readonly #parse: ParseTime
+
+  constructor(place: ColumnPlace, vector: Vector, parse: ParseTime) {
     super(place, vector)
     this.#parse = parse
   }
 
   protected convert(cursor: JsonCursor, first: number, row: number): boolean {
-    const value = first === QUOTE ? this.#parse(cursor.text()) : undefined
-    if (typeof value === 'number') this.vector.setInteger(row, value)
-    else if (value !== undefined) this.vector.setBigInteger(row, value)
-    return value !== undefined
+    if (first !== QUOTE) return false
+    const start = cursor.skipString()
+    // Some JSON writers escape the plus sign.
+    const unescaped = cursor.hasEscapes ? Buffer.from(cursor.textFrom(start)) : undefined
+    const value = unescaped
+      ? this.#parse(unescaped, 0, unescaped.length)
+      : this.#parse(cursor.bytes, start, cursor.at - 1)
+    if (typeof value === 'bigint') this.vector.setBigInteger(row, value)
+    else if (Number.isNaN(value)) return false
+    else this.vector.setInteger(row, value)
+    return true
   }
 }

@@ -1,34 +1,77 @@
+// These parsers work on bytes, because creating a string for each timestamp would double the cost of a typical record.
+
+const [DASH, COLON, PLUS, DOT, SPACE] = [0x2d, 0x3a, 0x2b, 0x2e, 0x20]
+const DATE_BYTES = 10
 const DAY_MS = 86_400_000
-const DATE = /^(\d{4})-(\d\d)-(\d\d)$/
-const TIME = /^([01]\d|2[0-3]):([0-5]\d)(?::([0-5]\d)(?:\.(\d{1,9}))?)?(Z|[+-](?:[01]\d|2[0-3])(?::?[0-5]\d)?)?$/i
+export const DAY_MICROS = DAY_MS * 1000
 
-/** Converts text like `2026-01-31` to days since 1970. */
-export function parseDate(text: string): number | undefined {
-  const [, year, month, day] = DATE.exec(text) ?? []
-  if (day === undefined) return undefined
-  const date = new Date(0)
-  date.setUTCFullYear(Number(year), Number(month) - 1, Number(day))
-  return date.getUTCMonth() === Number(month) - 1 ? date.getTime() / DAY_MS : undefined
-}
-
-/** Returns the microseconds since midnight UTC. They may be outside that day if the text has a UTC offset. */
-export function parseTime(text: string): number | undefined {
-  const [, hours, minutes, seconds = '0', fraction = '', zone = 'Z'] = TIME.exec(text) ?? []
-  if (hours === undefined) return undefined
-  const zoneMinutes = zone.length === 1 ? 0 : Number(zone.slice(1, 3)) * 60 + Number(zone.slice(3).replace(':', ''))
-  const allMinutes = Number(hours) * 60 + Number(minutes) + (zone[0] === '-' ? zoneMinutes : -zoneMinutes)
-  return (allMinutes * 60 + Number(seconds)) * 1e6 + Number(fraction.padEnd(6, '0').slice(0, 6))
+/** Returns NaN unless there are two digits that form a number of at most `max`. */
+function twoDigits(bytes: Uint8Array, at: number, max = 99): number {
+  const tens = bytes[at]! - 0x30
+  const ones = bytes[at + 1]! - 0x30
+  return tens >= 0 && ones >= 0 && ones <= 9 && tens * 10 + ones <= max ? tens * 10 + ones : NaN
 }
 
 /** Consecutive records usually have the same date. */
-let lastDate: { readonly text: string; readonly days: number | undefined } = { text: '', days: undefined }
+let lastDate = { digits: NaN, days: NaN }
 
-/** Converts an ISO 8601 timestamp to microseconds since 1970. Without a UTC offset, the time is taken as UTC. */
-export function parseTimestamp(text: string): bigint | undefined {
-  if (text[10] !== 'T' && text[10] !== ' ' && text[10] !== 't') return undefined
-  const date = text.slice(0, 10)
-  if (date !== lastDate.text) lastDate = { text: date, days: parseDate(date) }
-  const micros = parseTime(text.slice(11))
-  if (lastDate.days === undefined || micros === undefined) return undefined
-  return BigInt(lastDate.days * DAY_MS) * 1000n + BigInt(micros)
+/** Converts text like `2026-01-31` to days since 1970. Returns NaN for other text. */
+export function parseDate(bytes: Uint8Array, start: number, end: number): number {
+  if (end - start !== DATE_BYTES || bytes[start + 4] !== DASH || bytes[start + 7] !== DASH) return NaN
+  const year = twoDigits(bytes, start) * 100 + twoDigits(bytes, start + 2)
+  const month = twoDigits(bytes, start + 5)
+  const day = twoDigits(bytes, start + 8)
+  const digits = year * 10_000 + month * 100 + day
+  if (digits !== lastDate.digits) {
+    const date = new Date(0)
+    date.setUTCFullYear(year, month - 1, day)
+    lastDate = { digits, days: date.getUTCMonth() === month - 1 ? date.getTime() / DAY_MS : NaN }
+  }
+  return lastDate.days
+}
+
+/** Returns the microseconds since midnight UTC, or NaN. They may be outside that day if the text has a UTC offset. */
+export function parseTime(bytes: Uint8Array, start: number, end: number): number {
+  if (end - start < 5 || bytes[start + 2] !== COLON) return NaN
+  let micros = (twoDigits(bytes, start, 23) * 60 + twoDigits(bytes, start + 3, 59)) * 60e6
+  let at = start + 5
+  if (at + 3 <= end && bytes[at] === COLON) {
+    micros += twoDigits(bytes, at + 1, 59) * 1e6
+    at += 3
+    if (at < end && bytes[at] === DOT) {
+      const first = ++at
+      for (let unit = 100_000; at < end && bytes[at]! >= 0x30 && bytes[at]! <= 0x39; at++, unit = (unit / 10) | 0)
+        micros += (bytes[at]! - 0x30) * unit
+      if (at === first) return NaN
+    }
+  }
+  return micros - offsetMinutes(bytes, at, end) * 60e6
+}
+
+/** Accepts nothing, `Z`, `+02`, `+0200` and `+02:00`. */
+function offsetMinutes(bytes: Uint8Array, start: number, end: number): number {
+  const length = end - start
+  if (length === 0 || (length === 1 && (bytes[start]! | 0x20) === 0x7a)) return 0
+  const sign = bytes[start] === PLUS ? 1 : bytes[start] === DASH ? -1 : NaN
+  const hasMinutes = length === 5 || (length === 6 && bytes[start + 3] === COLON)
+  const minutes = hasMinutes ? twoDigits(bytes, end - 2, 59) : length === 3 ? 0 : NaN
+  return sign * (twoDigits(bytes, start + 1, 23) * 60 + minutes)
+}
+
+/**
+ * Converts an ISO 8601 timestamp to microseconds since 1970, or returns NaN. Without a UTC offset, the time is taken as
+ * UTC. The result is a bigint only if a double would round it.
+ */
+export function parseTimestamp(bytes: Uint8Array, start: number, end: number): number | bigint {
+  const separator = bytes[start + DATE_BYTES]!
+  if (separator !== SPACE && (separator | 0x20) !== 0x74) return NaN
+  const days = parseDate(bytes, start, start + DATE_BYTES)
+  const micros = parseTime(bytes, start + DATE_BYTES + 1, end)
+  const total = days * DAY_MICROS + micros
+  return Math.abs(total) > 2 ** 52 ? BigInt(days) * BigInt(DAY_MICROS) + BigInt(micros) : total
+}
+
+export function isTimestamp(text: string): boolean {
+  const bytes = Buffer.from(text.slice(0, 64))
+  return !Number.isNaN(parseTimestamp(bytes, 0, bytes.length))
 }
