@@ -35,15 +35,17 @@ const elsewhere: Readonly<Record<string, { readonly why: string; readonly by: st
  * Blocks in these languages are not executed. The TypeScript blocks belong to packages/shared/raft-ts, and that
  * package's tests run them.
  */
-const shown = new Set(['text', 'mermaid', 'yaml', 'ts', 'properties', 'json', 'java', 'python', 'go', 'nginx'])
+const shown = new Set(['text', 'mermaid', 'yaml', 'ts', 'properties', 'json', 'java', 'python', 'go', 'nginx', 'sql'])
 
 /** The pages whose blocks are executed. No other page may contain an executable block. */
 const runPages = [
   'README.md',
   'docs/start/getting-started.md',
+  'docs/start/sql-tutorial.md',
   'docs/develop/clients.md',
   'docs/develop/command-line.md',
   'docs/develop/http.md',
+  'docs/develop/tables.md',
   'docs/operate/admin-api.md',
   'docs/reference/admin-api.md',
   'docs/operate/install.md',
@@ -61,6 +63,7 @@ const withCluster = new Set([
   'docs/develop/clients.md',
   'docs/develop/command-line.md',
   'docs/develop/http.md',
+  'docs/develop/tables.md',
   'docs/operate/install.md',
   'docs/develop/queues.md',
   'docs/develop/schema-registry.md'

@@ -3,6 +3,7 @@ import { accessRoutes } from './access/index.ts'
 import { brokersRoutes } from './brokers/index.ts'
 import { configsRoutes } from './configs/index.ts'
 import { groupsRoutes } from './groups/index.ts'
+import { jobsRoutes } from './jobs/index.ts'
 import { linksRoutes } from './links/index.ts'
 import { movesRoutes } from './moves/index.ts'
 import { overviewRoutes } from './overview/index.ts'
@@ -27,6 +28,7 @@ export const consoleRoutes = (local: LocalNode): readonly Route[] => [
   ...topicsRoutes(local),
   ...recordsRoutes,
   ...sqlRoutes,
+  ...jobsRoutes,
   ...configsRoutes,
   ...groupsRoutes,
   ...schemasRoutes,

@@ -48,7 +48,7 @@ export const changesCluster = ({ verb }: Statement): boolean => verb === 'CREATE
 export const canBeFollowed = (statement: Statement): boolean =>
   !changesCluster(statement) && !['SHOW', 'DESCRIBE', 'DESC', 'EXPLAIN'].includes(statement.verb)
 
-export interface Place {
+export interface ScriptPosition {
   /** The index in the script. */
   readonly index: number
   /** Starts at 1. */
@@ -59,7 +59,11 @@ export interface Place {
 }
 
 /** Finds the place of a failure in the script. If the failure names no place, this is the start of the statement. */
-export function placeOf(script: string, statement: Statement, { line = 1, column = 1 }: QueryFailure): Place {
+export function positionOf(
+  script: string,
+  statement: Statement,
+  { line = 1, column = 1 }: QueryFailure
+): ScriptPosition {
   const earlierLines = statement.text.split('\n').slice(0, line - 1)
   const lineStart = earlierLines.reduce((sum, text) => sum + text.length + 1, 0)
   const index = statement.start + Math.min(lineStart + column - 1, statement.text.length)

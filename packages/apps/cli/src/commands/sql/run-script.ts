@@ -1,5 +1,5 @@
 import { count } from '@gregor/base/format'
-import { canBeFollowed, changesCluster, placeOf, splitStatements, type Statement } from '@gregor/sql/client'
+import { canBeFollowed, changesCluster, positionOf, splitStatements, type Statement } from '@gregor/sql/client'
 import { CommandError } from '../../errors.ts'
 import { withCaret } from './layouts.ts'
 import { printableLines, runStatement, type SqlContext } from './run-statement.ts'
@@ -25,7 +25,7 @@ export async function runScript(context: SqlContext, script: string, options: Sc
       if (follow || (left === 0 && context.terminal.isOutputClosed())) return
       throw new CommandError(cancelledText(statement) + skipped)
     }
-    const { line, before, after } = placeOf(script, statement, outcome)
+    const { line, before, after } = positionOf(script, statement, outcome)
     const lineText = script.trim().includes('\n') ? `line ${line}: ` : ''
     const where = options.file === undefined ? lineText : `${options.file}:${line}: `
     const caret = outcome.line === undefined ? '' : `\n${withCaret(before, after)}`

@@ -62,7 +62,7 @@ function Progress({ state: { progress } }: { readonly state: RunState }) {
 export function RunStatus({ state }: { readonly state: RunState }) {
   const { phase, isLive, summaries, statement, result } = state
   const summary = summaries.at(-1)
-  if (phase === 'running') return isLive === true ? <Status tone="ok">Live</Status> : <>Running…</>
+  if (phase === 'running') return isLive === true ? <Status tone="ok">Following new records</Status> : <>Running…</>
   if (phase === 'failed') return <>{(result?.rows.length ?? 0) > 0 && 'Failed. The result is incomplete.'}</>
   if (phase === 'cancelled') {
     if (isLive === true) return <>Stopped. The result is no longer kept current.</>

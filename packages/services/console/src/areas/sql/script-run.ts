@@ -2,8 +2,8 @@ import {
   canBeFollowed,
   changesCluster,
   type Column,
-  type Place,
-  placeOf,
+  type ScriptPosition,
+  positionOf,
   type QueryFailure,
   type QueryProgress,
   type QuerySummary,
@@ -30,7 +30,7 @@ export interface RunState {
   readonly progress?: QueryProgress | undefined
   /** One for each statement that has finished. */
   readonly summaries: readonly QuerySummary[]
-  readonly failure?: { readonly message: string; readonly place: Place | undefined }
+  readonly failure?: { readonly message: string; readonly place: ScriptPosition | undefined }
 }
 
 const REDRAW_MS = 200
@@ -63,7 +63,7 @@ export class ScriptRun {
       this.#showRows()
       if (this.#stop.signal.aborted) return this.#change({ phase: 'cancelled' })
       if (failure === undefined) continue
-      const place = failure.line === undefined ? undefined : placeOf(this.script, statement, failure)
+      const place = failure.line === undefined ? undefined : positionOf(this.script, statement, failure)
       return this.#change({ phase: 'failed', failure: { message: failure.message, place } })
     }
     this.#change({ phase: 'done' })
