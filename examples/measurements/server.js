@@ -1,11 +1,12 @@
-// The chart server. It aggregates the topic `measurements` per second and pushes the results to the open pages.
-import { randomUUID } from 'node:crypto'
+// The chart server. A live SQL query aggregates the topic `measurements` per second, and the open pages get its rows.
 import { readFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
+import { createInterface } from 'node:readline'
+import { Readable } from 'node:stream'
 import { Kafka, logLevel } from 'kafkajs'
-import { sumUpBySecond } from './seconds.js'
 
 const port = Number(process.env.PORT ?? 8080)
+const gregor = process.env.GREGOR_URL ?? 'http://127.0.0.1:9644'
 const secondsShown = 60
 const kafka = new Kafka({
   clientId: 'chart',
@@ -23,38 +24,31 @@ if (!(await admin.listTopics()).includes('measurements')) {
   ]
   await admin.createTopics({ topics: [{ topic: 'measurements', numPartitions: 3, configEntries }] })
 }
-const since = await admin.fetchTopicOffsetsByTimestamp('measurements', Date.now() - secondsShown * 1000)
 await admin.disconnect()
 
-/** The recent data that a newly opened page shows. */
-let recent = []
+const sql = `
+  SELECT _key, window_start, min(_value::DOUBLE), max(_value::DOUBLE), avg(_value::DOUBLE)
+  FROM tumble(measurements, _timestamp, INTERVAL 1 SECOND)
+  WHERE _timestamp > epoch_ms(${Date.now() - secondsShown * 1000})
+  GROUP BY ALL`
+const { body } = await fetch(`${gregor}/v1/sql?follow=true`, { method: 'POST', body: sql })
+
+/** The recent data that a newly opened page shows. A second's row is sent again whenever it changes. */
+const recent = new Map()
 const openPages = new Set()
-const add = sumUpBySecond((second) => {
-  recent.push(second)
+const show = (page, seconds) => page.write(`data: ${JSON.stringify(seconds)}\n\n`)
+
+// If the query fails, the process exits, so that it never shows a frozen chart.
+createInterface(Readable.fromWeb(body)).on('line', (line) => {
+  const { row, error } = JSON.parse(line)
+  if (error) throw new Error(error.message)
+  if (!row) return
+  const [key, start, low, high, average] = row
+  const second = { key, second: Date.parse(start) / 1000, low, high, average }
+  recent.set(`${key} ${start}`, second)
+  for (const [id, old] of recent) if (old.second <= second.second - secondsShown) recent.delete(id)
   for (const page of openPages) show(page, [second])
 })
-
-function show(page, seconds) {
-  page.write(`data: ${JSON.stringify(seconds)}\n\n`)
-}
-
-// Each chart server needs all records, so it uses its own group. The server always starts reading one minute in the
-// past, so it commits no offsets.
-const consumer = kafka.consumer({ groupId: `chart-${randomUUID()}`, maxWaitTimeInMs: 500 })
-await consumer.connect()
-await consumer.subscribe({ topic: 'measurements' })
-// kafkajs restarts the consumer after a retriable error. After any other error the process exits, so that it never
-// shows a frozen chart.
-consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || process.exit(1))
-await consumer.run({
-  autoCommit: false,
-  eachBatch: async ({ batch }) => {
-    for (const { key, value, timestamp } of batch.messages) add(String(key), Number(timestamp), Number(value))
-    const newest = Math.max(...recent.map(({ second }) => second))
-    recent = recent.filter(({ second }) => second > newest - secondsShown)
-  }
-})
-for (const { partition, offset } of since) consumer.seek({ topic: 'measurements', partition, offset })
 
 async function answer(request, response) {
   const { pathname } = new URL(request.url, 'http://localhost')
@@ -62,7 +56,7 @@ async function answer(request, response) {
     response.writeHead(200, { 'content-type': 'text/event-stream' })
     openPages.add(response)
     response.on('close', () => openPages.delete(response))
-    show(response, recent)
+    show(response, [...recent.values()])
   } else if (pathname === '/') {
     response.end(await readFile(new URL('page.html', import.meta.url)))
   } else response.writeHead(404).end()
@@ -75,10 +69,5 @@ const server = createServer((request, response) => {
   })
 })
 server.listen(port, '127.0.0.1', () => console.log(`Open http://localhost:${port}`))
-
-async function stop() {
-  server.close()
-  server.closeAllConnections()
-  await consumer.disconnect()
-}
-for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => void stop())
+// The query ends with its connection.
+for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit())

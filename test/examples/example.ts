@@ -19,19 +19,20 @@ export interface Example {
 export interface ExampleOptions {
   readonly name: string
   readonly bootstrap: string
+  readonly adminUrl: string
   readonly port: number
   /** Defaults to the command that `npm start` runs. Running npm itself would hide the exit code. */
   readonly command?: readonly string[]
 }
 
-export function startExample({ name, bootstrap, port, command }: ExampleOptions): Example {
+export function startExample({ name, bootstrap, adminUrl, port, command }: ExampleOptions): Example {
   const cwd = join(repository, 'examples', name)
   const [program, ...args] = command ?? startCommand(cwd)
   // npm puts node_modules/.bin on the PATH in the same way.
   const PATH = [join(repository, 'node_modules/.bin'), process.env['PATH']].join(delimiter)
   const child = spawn(program!, args, {
     cwd,
-    env: { ...process.env, PATH, KAFKA_BROKERS: bootstrap, PORT: String(port) },
+    env: { ...process.env, PATH, KAFKA_BROKERS: bootstrap, GREGOR_URL: adminUrl, PORT: String(port) },
     // The example gets its own process group, as it would in a terminal.
     detached: true,
     stdio: ['ignore', 'pipe', 'pipe']

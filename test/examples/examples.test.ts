@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { blocksOf } from '../docs/blocks.ts'
 import { type TestCluster, startTestCluster } from '../support/cluster.ts'
+import { urlOf } from '../support/http.ts'
 import { kafkaClient } from '../support/kafka.ts'
 import { freePorts } from '../support/ports.ts'
 import { readAll } from '../support/reader.ts'
@@ -38,7 +39,7 @@ async function followTutorial(): Promise<void> {
 
 async function start(name: string, command?: ExampleOptions['command']): Promise<Example> {
   const [port] = await freePorts(1)
-  const options = { name, bootstrap: cluster.bootstrap, port: port! }
+  const options = { name, bootstrap: cluster.bootstrap, adminUrl: urlOf(cluster, 1), port: port! }
   const example = startExample(command === undefined ? options : { ...options, command })
   started.push(example)
   return example
@@ -108,6 +109,22 @@ test('recommendations: suggests other films that the same visitors have viewed',
   await expectCleanStop(site)
 }, 60_000)
 
+test('web-analytics: counts views and visitors, and continues after a restart of the site', async () => {
+  const first = await start('web-analytics')
+  await until('the site is served', () => first.output().includes('Open http://localhost:'))
+  const view = async ({ url }: Example, visitor: string) =>
+    (await fetch(`${url}/pricing`, { headers: { cookie: `visitor=${visitor}` } })).text()
+  for (const visitor of ['ada', 'ben', 'ada']) expect(await view(first, visitor)).toMatch('Earlier views')
+  await expectCleanStop(first)
+
+  const site = await startPage('web-analytics')
+  const totals = async () => (await fetch(`${urlOf(cluster, 2)}/v1/tables/visit_totals/pricing`)).text()
+  await until('the view has counted the visits', async () => (await totals()).includes('"views":3'))
+  expect(await view(site, 'cy')).toMatch('Earlier views: 3. Visitors: 2.')
+  expect(await recordsOf('visits')).toHaveLength(5)
+  await expectCleanStop(site)
+}, 60_000)
+
 test('measurements: shows per-second values from this machine and from other machines', async () => {
   const chart = await startPage('measurements')
   interface Second {
@@ -138,7 +155,7 @@ test('measurements: shows per-second values from this machine and from other mac
     messages: measured.map(([ms, value]) => ({ key: 'mill/core 1', value, timestamp: String(second * 1000 + ms) }))
   })
   await producer.disconnect()
-  const ofMill = ({ key }: Second) => key === 'mill/core 1'
+  const ofMill = (row: Second) => row.key === 'mill/core 1' && row.second === second
   const seconds = await messageToPage(`${chart.url}/live`, (some: Second[]) => some.some(ofMill))
   expect(seconds.find(ofMill)).toEqual({ key: 'mill/core 1', second, low: 10, high: 60, average: 30 })
   await expectCleanStop(chart)
