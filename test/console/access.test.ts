@@ -196,3 +196,17 @@ test('a user with a single permission can do only what that permission allows, a
     moves: [{ to: '0', next: null }]
   })
 })
+
+test("SQL runs with the user's permissions, and another user's job cannot be changed without Alter", async () => {
+  const created = await post('sql', { sql: 'CREATE STREAM order_keys AS SELECT _key AS id FROM orders' })
+  expect(created.text).toMatch('"end"')
+  const acl = { principal: 'watcher', operation: 'Describe', resource: 'cluster' }
+  await post('/admin/v1/acls', { acls: [acl, { ...acl, resource: 'topic', name: 'orders' }] })
+  const page = await openAs('watcher', await addUser('watcher'), '/sql?q=FROM+orders')
+  await press(page, 'Run')
+  await sees(page.getByRole('alert'), /Read.*orders/)
+  await goTo(page, '/jobs/order_keys')
+  await sees(page, 'Missing permission: Alter on the cluster')
+  for (const action of ['Pause', 'Restart', 'Delete job'])
+    expect(await button(page, action).getAttribute('aria-disabled')).toBe('true')
+})

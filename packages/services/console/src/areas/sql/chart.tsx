@@ -108,6 +108,10 @@ const timeSteps = [
   ...[1, 2, 7, 14, 30, 90, 365, 1826, 7305, 36_525].map((days) => days * DAY_MS)
 ]
 
+/** A line with a single point would be invisible without its dot. */
+const hasFewPoints = ({ data }: UPlot, line: number): boolean =>
+  Array.from<number | null | undefined>(data[line]!).filter((value) => value !== null).length < 3
+
 function optionsFor(box: HTMLElement, lines: number, onPoint: (index: number | null) => void): UPlot.Options {
   const options = plotOptions(box, { measure: { title: '', text: tickText, least: 0 }, lines, onPoint })
   const [timeAxis, valueAxis] = options.axes!
@@ -119,7 +123,7 @@ function optionsFor(box: HTMLElement, lines: number, onPoint: (index: number | n
     ...options,
     height: 220,
     padding: [8, 32, 0, 0],
-    series: options.series.map((series) => ({ ...series, spanGaps: true })),
+    series: options.series.map((series) => ({ ...series, spanGaps: true, points: { show: hasFewPoints } })),
     scales: {
       x: { time: false, range: (_, first, last) => [Math.min(first, last - 5 * SECOND_MS), last] },
       y: { range: (_, least, most) => [Math.min(0, least * 1.1), Math.max(0, most * 1.1) || (least < 0 ? 0 : 1)] }
