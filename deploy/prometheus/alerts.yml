@@ -482,6 +482,17 @@ groups:
           description: 'Consumers in this cluster do not see these records. Move the remaining producers.'
           runbook_url: docs/runbooks/link-source-written.md
 
+  - name: jobs
+    rules:
+      - alert: GregorJobFails
+        expr: max by (cluster, job, namespace, name) (gregor_job_failing) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Job {{ $labels.name }} keeps failing'
+          description: 'Run gregor jobs describe to see the error.'
+          runbook_url: docs/runbooks/job-fails.md
+
   - name: certificates
     rules:
       - alert: GregorCertificateExpires

@@ -12,6 +12,9 @@ export const JOBS_LEVEL = 5
 
 export const isJobResource = (name: string): boolean => name === jobsTopic || name.startsWith(JOB_RESOURCE_PREFIX)
 
+/** Returns the name of the job to which a state topic or a group belongs. Their names end with the job's id. */
+export const jobNameOf = (resource: string): string | undefined => /^__job\.(.+)\.[\da-f]{12}$/.exec(resource)?.[1]
+
 /** Below the level, any client could have written to a topic with that name, so its records are not trusted. */
 export const hasJobs = (image: MetadataImage): boolean =>
   image.topicByName(jobsTopic) !== undefined && finalizedLevel(image, gregorVersion) >= JOBS_LEVEL

@@ -9,6 +9,7 @@ import { defaultCommand } from './default-command.ts'
 import { addExport } from './export.ts'
 import { addGeneratedCommands } from './generated.ts'
 import { addGroups } from './groups.ts'
+import { addJobs } from './jobs.ts'
 import { addLink } from './link.ts'
 import { addLog } from './log.ts'
 import { addProduce } from './produce.ts'
@@ -38,6 +39,7 @@ export function addOperatorCommands(program: Command): void {
   addConsume(program)
   addExport(program)
   addSql(program)
+  addJobs(program)
   addSchemas(program)
   addQueue(program)
   addWhy(program)

@@ -1,5 +1,6 @@
 import { plural, roughly } from '@gregor/base/format'
 import { partitionText } from '@gregor/client'
+import { jobNameOf } from '@gregor/metadata'
 import { type CheckResult, notChecked, type Observation, partitionSubject } from './check.ts'
 import { thresholdOf } from './conditions.ts'
 import type { Facts, GroupFacts } from './facts.ts'
@@ -27,21 +28,23 @@ export function checkGroups({ groups, nowMs }: Facts): CheckResult {
   const todo = 'check that the consumers are running and committing; add consumers if they cannot keep up'
   const observations = behind.slice(0, NAMED_GROUPS_MAX).map((group): Observation => {
     const { id, state, lag, lagSeconds, worst, growth, lastLoss, isUncommitted } = group
-    const title = `group ${id} is ${roughly(lagSeconds! * 1000)} behind${growth > 0 ? ', and its lag is growing' : ''}`
+    const job = jobNameOf(id)
+    const title = `${job === undefined ? `group ${id}` : `job ${job}`} is ${roughly(lagSeconds! * 1000)} behind${growth > 0 ? ', and its lag is growing' : ''}`
     const stuck =
       isUncommitted === true && worst !== null && `it has never committed an offset in ${partitionText(worst)}`
     const details = [
       `its lag is ${plural(lag ?? 0, 'record')}`,
       stuck,
       lastLoss,
-      state === 'Empty' && 'it has no members'
+      state === 'Empty' && job === undefined && 'it has no members'
     ]
+    const general = job === undefined ? todo : `run \`gregor jobs describe ${job}\` to see whether it is paused or failing`
     return {
       condition,
       key: id,
       title,
       detail: details.filter(Boolean).join('; '),
-      todo: stuck ? 'check whether the consumer keeps failing on its first record, or does not commit' : todo,
+      todo: stuck ? 'check whether the consumer keeps failing on its first record, or does not commit' : general,
       sinceMs: nowMs - lagSeconds! * 1000,
       subjects: subjectsOf(id, worst)
     }

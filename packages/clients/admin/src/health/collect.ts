@@ -11,7 +11,7 @@ import { isSilent, isUnresponsive, SUSPECT_SILENT_MS } from './absence.ts'
 import type { BrokerFacts, BrokerStatus, Fact, Facts, InternalFacts, TierFacts } from './facts.ts'
 import { sum } from './history.ts'
 import type { Prober } from './prober.ts'
-import { attempt, probeBroker, readLinks, readMoves, readPartitions, readQueues } from './read-facts.ts'
+import { attempt, probeBroker, readJobs, readLinks, readMoves, readPartitions, readQueues } from './read-facts.ts'
 
 export const internalFactsPath = '/console/api/health-facts'
 
@@ -66,12 +66,13 @@ export async function collectFacts(prober: Prober, entry: Address, registered: r
   const readInternal = callAdminPort<InternalFacts>(session, { runsOn: 'any broker', url: internalFactsPath }).catch(
     explain404
   )
-  const [logs, internal, moves, queues, links, tier] = await Promise.all([
+  const [logs, internal, moves, queues, links, jobs, tier] = await Promise.all([
     readLogs(),
     isMostlyDown ? bounded(readInternal) : attempt(readInternal),
     bounded(readMoves(session)),
     bounded(readQueues(session)),
     bounded(readLinks(session)),
+    bounded(readJobs(session)),
     brokers.some(({ probe }) => probe.value?.isTiered) ? tierReports(session, {}).then(tierFacts) : undefined
   ])
   // If a link has just broken, the controller has noticed by now which node it has lost.
@@ -87,6 +88,7 @@ export async function collectFacts(prober: Prober, entry: Address, registered: r
     queues,
     tier,
     links,
+    jobs,
     ...(internal.failure === undefined
       ? internal.value.body
       : { vitals: internal, groups: internal, transactions: internal }),

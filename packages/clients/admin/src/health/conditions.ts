@@ -79,6 +79,8 @@ export const conditions = {
   'link-waits': see('link-behind', remark('warning', 'A link is paused, is throttled or has not caught up yet.', 0, 1)),
   'link-behind': remarkAlert('warning', 'The recovery point of a link is above {} seconds.', 60),
   'link-lost-records': remarkAlert('warning', 'Records of a mirror expired at the source or diverged from it.'),
+  'job-fails': problemAlert('warning', 'A job, such as a continuous query, has failed and has not recovered yet.'),
+  'job-unreachable': see('job-fails', problem('warning', "A job's broker or process does not report its state.")),
   'queue-expires': problemAlert('warning', 'A queued record is older than {} times `retention.ms`.', 0.8),
   'dead-letters-misconfigured': see('dead-letters-dropped', problem('warning', 'A dead-letter topic is unusable.')),
   'dead-letters-dropped': remarkAlert('warning', 'A broker dropped dead letters in the last 15 minutes.'),

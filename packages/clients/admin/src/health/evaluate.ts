@@ -5,6 +5,7 @@ import * as brokers from './check-brokers.ts'
 import { checkBucketSettings } from './check-bucket-settings.ts'
 import { checkGroups, checkTransactions } from './check-clients.ts'
 import { checkDisks } from './check-disks.ts'
+import { checkJobs } from './check-jobs.ts'
 import { checkLinks } from './check-links.ts'
 import { checkMigration, checkOffsets } from './check-lost-data.ts'
 import { checkMetrics } from './check-metrics.ts'
@@ -39,6 +40,7 @@ const checks: Readonly<Record<string, (facts: Facts) => CheckResult | undefined>
   settings: checkBucketSettings,
   bucket: checkTier,
   links: checkLinks,
+  jobs: checkJobs,
   certificates: brokers.checkCertificates,
   security: brokers.checkSecurity,
   metrics: checkMetrics,

@@ -1,6 +1,7 @@
 import type { SiteRule } from '@gregor/base'
 import type { TopicPartition } from '@gregor/client'
 import type { LinkStatus } from '@gregor/link'
+import type { JobStatus } from '../jobs/status.ts'
 import type { DrainStatus } from '../brokers/drain-status.ts'
 import type { KnownBroker } from '../brokers/known.ts'
 import type { LogDir } from '../brokers/log-dirs.ts'
@@ -30,6 +31,7 @@ export interface Facts extends InternalFacts {
   /** Undefined if the cluster has no tiered storage. */
   readonly tier: TierFacts | undefined
   readonly links?: Fact<readonly LinkStatus[]> | undefined
+  readonly jobs?: Fact<readonly JobStatus[]> | undefined
 }
 
 /** Data that the Kafka protocol does not expose. Other Gregor versions read it over HTTP, so only ever add fields. */

@@ -2,7 +2,7 @@
 import { Semaphore } from '@gregor/base'
 import { type Connection, ifAllowed, KafkaError, partitionText } from '@gregor/client'
 import type { LinkStatus } from '@gregor/link'
-import { gregorVersion, LINK_LEVEL } from '@gregor/metadata'
+import { gregorVersion, JOBS_LEVEL, LINK_LEVEL } from '@gregor/metadata'
 import { isRedriveGroup } from '@gregor/protocol'
 import { DescribeClusterApi } from '@gregor/protocol/messages/describe-cluster'
 import { DescribeConfigsApi } from '@gregor/protocol/messages/describe-configs'
@@ -12,6 +12,8 @@ import { type KnownBroker, knownBrokers } from '../brokers/known.ts'
 import { configsOf, requestName } from '../configs/resources.ts'
 import { allGroups } from '../groups/all-groups.ts'
 import { logDirsOf } from '../brokers/log-dirs.ts'
+import { listJobs } from '../jobs/operations.ts'
+import type { JobStatus } from '../jobs/status.ts'
 import { callLinks } from '../links/call.ts'
 import { progressOf } from '../moves/copies.ts'
 import { metadataWithMoves, movingPartitions, requiredReplicas } from '../moves/moves.ts'
@@ -123,4 +125,10 @@ export async function readQueues(session: Session) {
 export async function readLinks(session: Session): Promise<readonly LinkStatus[]> {
   const level = (await session.cluster.any()).features[gregorVersion.name] ?? 0
   return level < LINK_LEVEL ? [] : (await callLinks(session, 'status', {})).links
+}
+
+/** A cluster below the feature level of jobs has none, and its brokers may not have the route. */
+export async function readJobs(session: Session): Promise<readonly JobStatus[]> {
+  const level = (await session.cluster.any()).features[gregorVersion.name] ?? 0
+  return level < JOBS_LEVEL ? [] : (await listJobs.run(session, {})).jobs
 }

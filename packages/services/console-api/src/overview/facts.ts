@@ -5,13 +5,14 @@ import {
   type Facts,
   type InternalFacts,
   probeBroker,
+  readJobs,
   readLinks,
   readMoves,
   readQueues
 } from '@gregor/admin/health'
 import { failedLeaderLogs } from '@gregor/client'
 import { type HttpNode, type HttpRequest, type Part, permissions } from '@gregor/http'
-import { hasLinks } from '@gregor/metadata'
+import { hasJobs, hasLinks } from '@gregor/metadata'
 import { asBroker } from '../as-broker.ts'
 import { partitionFactsOf } from '../partition-health.ts'
 import { allPartitions } from '../topics/topic-of.ts'
@@ -85,7 +86,7 @@ export async function factsFor(request: HttpRequest, local: LocalNode): Promise<
     const [early, probed] = await Promise.all([readQuorum(), probing])
     return early.failure === undefined && probed.some(({ probe }) => probe.failure !== undefined) ? readQuorum() : early
   }
-  const [brokers, internal, vitals, quorum, failedLogs, moves, queues, links] = await Promise.all([
+  const [brokers, internal, vitals, quorum, failedLogs, moves, queues, links, jobs] = await Promise.all([
     probing,
     internalFacts(request),
     denied ? [] : node.part(clusterVitals).read(),
@@ -93,7 +94,8 @@ export async function factsFor(request: HttpRequest, local: LocalNode): Promise<
     cached(node, 'failed logs', survey, ({ cluster }) => failedLeaderLogs(cluster, allPartitions(node))).get(),
     denied ?? cached(node, 'moves', survey, readMoves).get(),
     denied ?? cached(node, 'queues', survey, readQueues).get(),
-    hasLinks(node.metadata.image) ? (denied ?? cached(node, 'links', { freshMs: 1000 }, readLinks).get()) : undefined
+    hasLinks(node.metadata.image) ? (denied ?? cached(node, 'links', { freshMs: 1000 }, readLinks).get()) : undefined,
+    hasJobs(node.metadata.image) ? (denied ?? cached(node, 'jobs', { freshMs: 1000 }, readJobs).get()) : undefined
   ])
   const factsOf = partitionFactsOf(node)
   const partitions = allPartitions(node)
@@ -110,6 +112,7 @@ export async function factsFor(request: HttpRequest, local: LocalNode): Promise<
     partitions: { value: partitions },
     failedLogs,
     links,
+    jobs,
     moves: map(moves, (all) => ({
       moves: all.moves.filter(maySee),
       drains: all.drains.map((drain) => ({ ...drain, stuck: drain.stuck.filter(maySee) }))

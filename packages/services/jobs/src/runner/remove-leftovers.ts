@@ -1,4 +1,4 @@
-import { hasJobs, JOB_RESOURCE_PREFIX } from '@gregor/metadata'
+import { hasJobs, jobNameOf } from '@gregor/metadata'
 import { stateTopicOf } from '../core/names.ts'
 import type { JobStore } from '../store/job-store.ts'
 import type { RunnerPorts } from './ports.ts'
@@ -20,9 +20,6 @@ export async function removeLeftovers(
   const deletesTopics = hasJobs(image)
   for (const id of ids) if (!keptIds.has(id)) await directories.remove(id)
   for (const topic of deletesTopics ? topics : []) {
-    if (isStateTopic(topic) && !keptTopics.has(topic)) await resources.deleteTopic(topic)
+    if (jobNameOf(topic) !== undefined && !keptTopics.has(topic)) await resources.deleteTopic(topic)
   }
 }
-
-/** A client of an earlier version may have created a topic that merely has the same prefix. */
-const isStateTopic = (name: string): boolean => name.startsWith(JOB_RESOURCE_PREFIX) && /\.[\da-f]{12}$/.test(name)
