@@ -13,7 +13,9 @@ const create = (name: string, columns: readonly Column[]): string =>
 
 /** Renders a row as text. Doubles are rounded, because the order of additions changes their last digits. */
 function textOf(columns: readonly Column[]): string {
-  const values = columns.map(({ name, type }) => (type === 'DOUBLE' ? `round(${quoteName(name)}, 6) + 0` : quoteName(name)))
+  const values = columns.map(({ name, type }) =>
+    type === 'DOUBLE' ? `round(${quoteName(name)}, 6) + 0` : quoteName(name)
+  )
   return `json_array(${values.join(', ')})::VARCHAR`
 }
 
@@ -43,7 +45,10 @@ export class PlanRunner {
         ...state.flatMap(({ name, columns, key, changedKeys }) => [
           create(name, columns),
           create(`saved_${name}`, columns),
-          create(changedKeys, columns.filter((column) => key.includes(column.name)))
+          create(
+            changedKeys,
+            columns.filter((column) => key.includes(column.name))
+          )
         ])
       ].join(';')
     )
@@ -63,8 +68,11 @@ export class PlanRunner {
     const times = `UPDATE ${STEP_TIMES} SET previous_watermark = watermark, watermark = greatest(watermark, ${watermark})`
     await this.#db.run([times, ...feed, ...step].join(';\n'))
     const key = textOf(output.columns.filter(({ name }) => output.key.includes(name)))
-    const rows = await this.#db.rows<[string, string, boolean]>(`SELECT ${key}, ${textOf(output.columns)}, __deleted FROM (${output.select})`)
-    if (this.#kind === 'view' && new Set(rows.map(([id]) => id)).size < rows.length) throw new Error('A key was written twice in one step')
+    const rows = await this.#db.rows<[string, string, boolean]>(
+      `SELECT ${key}, ${textOf(output.columns)}, __deleted FROM (${output.select})`
+    )
+    if (this.#kind === 'view' && new Set(rows.map(([id]) => id)).size < rows.length)
+      throw new Error('A key was written twice in one step')
     for (const [id, row, isDeleted] of rows) {
       if (!isDeleted) this.#results.set(this.#kind === 'view' ? id : this.#results.size, row)
       else if (!this.#results.delete(id)) throw new Error(`The key ${id} was deleted, but had not been written`)
@@ -92,17 +100,23 @@ export class PlanRunner {
     for (const { table } of this.#plan.inputs)
       await this.#db.run(`CREATE OR REPLACE TEMP TABLE latest_${table.topic} AS FROM (FROM accepted_${table.topic}
         QUALIFY row_number() OVER (PARTITION BY _key ORDER BY _offset DESC) = 1) WHERE _value IS NOT NULL`)
-    const query = mapTableRefs(await expandWindows(this.#db, await parseSelect(this.#db, select)), (from, commonTables) => {
-      const use = topicUseOf(from, commonTables)
-      if (!use) return from
-      const isLatest = use.mode === 'latest' || (use.mode === undefined && tables.get(use.topic)?.isCompacted)
-      return baseTable(`${isLatest ? 'latest' : 'accepted'}_${use.topic}`, from.alias || use.topic)
-    })
+    const query = mapTableRefs(
+      await expandWindows(this.#db, await parseSelect(this.#db, select)),
+      (from, commonTables) => {
+        const use = topicUseOf(from, commonTables)
+        if (!use) return from
+        const isLatest = use.mode === 'latest' || (use.mode === undefined && tables.get(use.topic)?.isCompacted)
+        return baseTable(`${isLatest ? 'latest' : 'accepted'}_${use.topic}`, from.alias || use.topic)
+      }
+    )
     const sql = await sqlOf(this.#db, query)
     const { columns } = this.#plan.output
     const actual = await this.#db.columnsOf(sql)
-    const different = columns.find(({ name, type }) => !actual.some((column) => column.name === name && column.type === type))
-    if (different) throw new Error(`The SELECT has no column ${different.name} ${different.type}: ${JSON.stringify(actual)}`)
+    const different = columns.find(
+      ({ name, type }) => !actual.some((column) => column.name === name && column.type === type)
+    )
+    if (different)
+      throw new Error(`The SELECT has no column ${different.name} ${different.type}: ${JSON.stringify(actual)}`)
     return (await this.#db.rows<[string]>(`SELECT ${textOf(columns)} FROM (${sql})`)).map(([row]) => row).sort()
   }
 }

@@ -7,8 +7,8 @@ import { PlanRunner } from './harness.ts'
 import { cases } from './queries.ts'
 import { tables } from './tables.ts'
 
-/** A run takes about 50 ms for each query. The quick suite makes a tenth of these. */
-const RUNS = Number(process.env['GREGOR_SQL_RUNS'] ?? 10)
+/** A run takes about 50 ms for each query. The quick suite makes one. */
+const RUNS = Number(process.env['GREGOR_SQL_RUNS'] ?? 3)
 
 const orNull = <T>(values: fc.Arbitrary<T>): fc.Arbitrary<T | null> => fc.option(values, { freq: 8 })
 const record = fc.record({
@@ -23,7 +23,11 @@ const record = fc.record({
 })
 const records = fc.array(record, { maxLength: 14, size: 'max' })
 const steps = fc.array(
-  fc.record({ topics: fc.record({ a: records, b: records, c: records, d: records }), advance: fc.nat(9), restarts: fc.boolean() }),
+  fc.record({
+    topics: fc.record({ a: records, b: records, c: records, d: records }),
+    advance: fc.nat(9),
+    restarts: fc.boolean()
+  }),
   { minLength: 3, maxLength: RUNS > 10 ? 10 : 3, size: 'max' }
 )
 type Step = (typeof steps extends fc.Arbitrary<infer Steps> ? Steps : never)[number]

@@ -1,4 +1,5 @@
-import type { ColumnTypes } from '../../syntax/analysis/ids.ts'
+import { type ColumnTypes, idsIn, isId, readsOnly } from '../../syntax/analysis/ids.ts'
+import type { Id } from '../../syntax/analysis/relation.ts'
 import { Inputs } from './inputs.ts'
 import type { QueryText, StateTable } from './plan.ts'
 
@@ -16,6 +17,15 @@ export class PlanBuilder {
   constructor(query: QueryText, types: ColumnTypes) {
     this.query = query
     this.types = types
+  }
+
+  /**
+   * Evaluates expressions for rows that are about to be held back. If one fails now, the task can reject the record. If
+   * it failed only when the row is released, every later step would fail too.
+   */
+  check(rows: string, columns: readonly Id[], expressions: readonly string[]): void {
+    const own = expressions.filter((sql) => !isId(sql) && idsIn(sql).length > 0 && readsOnly(sql, columns))
+    if (own.length > 0) this.step.push(`SELECT ${own.map((sql) => `max(hash(${sql}))`).join(', ')} FROM ${rows}`)
   }
 
   /** Evaluates a SELECT at this point of the step, and returns the table that has its rows. */

@@ -27,7 +27,9 @@ export function compile(plan: PlanBuilder, relation: Relation, use: Use = 'other
     case 'windows': {
       const input = compile(plan, relation.input)
       const { spec } = relation
-      return spec.kind === 'session' ? sessions(plan, input, relation, spec.gap) : fixedWindows(plan, input, relation, spec)
+      return spec.kind === 'session'
+        ? sessions(plan, input, relation, spec.gap)
+        : fixedWindows(plan, input, relation, spec)
     }
     case 'aggregate':
       return aggregate(plan, compile(plan, relation.input), relation, use === 'output')
@@ -39,6 +41,10 @@ export function compile(plan: PlanBuilder, relation: Relation, use: Use = 'other
       return relation.isAsOf ? asOfJoin(plan, sides, relation.conditions.length) : join(plan, sides)
     }
     case 'union':
-      return unionAll(plan, relation, relation.branches.map(({ input }) => compile(plan, input)))
+      return unionAll(
+        plan,
+        relation,
+        relation.branches.map(({ input }) => compile(plan, input))
+      )
   }
 }

@@ -1,3 +1,4 @@
+import { isId } from '../../syntax/analysis/ids.ts'
 import type { Condition } from '../../syntax/analysis/relation.ts'
 import { plus } from '../../syntax/window-sql.ts'
 import { STEP_TIMES } from './plan.ts'
@@ -26,9 +27,15 @@ export const matching = (rows: string, others: string, columns: readonly string[
 export const notMatching = (rows: string, others: string, columns: readonly string[]): string =>
   `(SELECT a.* FROM ${rows} a ANTI JOIN ${others} b ON ${sameValues(columns)})`
 
-export const groupBy = (columns: readonly string[]): string => (columns.length > 0 ? ` GROUP BY ${columns.join(', ')}` : '')
+/** Evaluates the expressions only for the rows that meet the condition. A bare column cannot fail, and is left out. */
+export const onlyIf = (condition: string, expressions: readonly string[]): string[] =>
+  expressions.filter((sql) => !isId(sql)).map((sql) => `CASE WHEN ${condition} THEN hash(${sql}) END`)
 
-export const partitionBy = (columns: readonly string[]): string => (columns.length > 0 ? `PARTITION BY ${columns.join(', ')}` : '')
+export const groupBy = (columns: readonly string[]): string =>
+  columns.length > 0 ? ` GROUP BY ${columns.join(', ')}` : ''
+
+export const partitionBy = (columns: readonly string[]): string =>
+  columns.length > 0 ? `PARTITION BY ${columns.join(', ')}` : ''
 
 export const changes = (columns: readonly string[], before: string, after: string): string =>
   `(SELECT ${[...columns, 'true AS __old'].join(', ')} FROM ${before} UNION ALL SELECT ${[...columns, 'false'].join(', ')} FROM ${after})`

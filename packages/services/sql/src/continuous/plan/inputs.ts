@@ -47,7 +47,9 @@ export class Inputs {
   of(table: TableDefinition, role: PlanInput['role']): Input {
     const known = this.all.find((input) => input.table.topic === table.topic && input.role === role)
     if (known && JSON.stringify(known.table.columns) !== JSON.stringify(table.columns))
-      throw unsupported(`The query reads ${table.topic} both with and without latest(), which unwraps its change events. Choose one.`)
+      throw unsupported(
+        `The query reads ${table.topic} both with and without latest(), which unwraps its change events. Choose one.`
+      )
     if (known) return known
     const input = new Input(table, role, `input_${this.all.length}`)
     this.all.push(input)

@@ -29,21 +29,32 @@ export async function referencedTopics(db: Database, select: string): Promise<st
 }
 
 /** Derives the SQL that keeps a query current, or throws an `SqlError` with the reason why none exists. It creates no tables. */
-export async function planQuery(db: Database, query: QueryText, tables: ReadonlyMap<string, TableDefinition>): Promise<Plan> {
+export async function planQuery(
+  db: Database,
+  query: QueryText,
+  tables: ReadonlyMap<string, TableDefinition>
+): Promise<Plan> {
   const tree = await parseSelect(db, query.select)
   checkSelect(tree)
   const analyzer = new Analyzer(db, tables, await functionKinds(db))
   const { relation, columns } = await analyzeQuery(analyzer, tree)
   const plan = new PlanBuilder(query, analyzer.types)
   const stage = compile(plan, relation, 'output')
-  const output = query.kind === 'stream' ? streamOutput(plan, stage, columns) : viewOutput(plan, stage, columns, (id) => analyzer.readable(id))
+  const output =
+    query.kind === 'stream'
+      ? streamOutput(plan, stage, columns)
+      : viewOutput(plan, stage, columns, (id) => analyzer.readable(id))
   if (analyzer.volatile && plan.state.length > 0)
     throw unsupported(
       `A query that keeps state cannot use ${analyzer.volatile.name}, because its value changes while the rows stay the same. For the time of a record, use _timestamp.`,
       analyzer.volatile.position
     )
   if (query.retentionMs !== undefined && !plan.usesRetention)
-    throw new SqlError('invalid', 'The option retention only applies to a join of two streams without a time bound. Remove it.')
-  const shape = [...plan.shapes].join(', ') || (stage.isUpdating ? 'filter and projection of a table' : 'filter and projection')
+    throw new SqlError(
+      'invalid',
+      'The option retention only applies to a join of two streams without a time bound. Remove it.'
+    )
+  const shape =
+    [...plan.shapes].join(', ') || (stage.isUpdating ? 'filter and projection of a table' : 'filter and projection')
   return { shape, inputs: plan.inputs.all.map((input) => input.describe()), state: plan.state, step: plan.step, output }
 }

@@ -53,8 +53,11 @@ export interface Stage {
    * the previous watermark, or undefined if the watermark says nothing about this expression.
    */
   readonly trackTime: (time: string, isLate: LateRule | undefined) => number | undefined
-  /** Adds the state and the statements of this stage and its inputs to the plan. It is called once. */
-  readonly emit: (needed: readonly Id[]) => Flow
+  /**
+   * Adds the state and the statements of this stage and its inputs to the plan. It is called once. `later` has the
+   * expressions that later stages evaluate for each row, which a stage that holds rows back passes to `check`.
+   */
+  readonly emit: (needed: readonly Id[], later?: readonly string[]) => Flow
 }
 
 /** The defaults for a stage whose rows no longer correspond to records. */

@@ -36,7 +36,8 @@ export class Analyzer {
   }
 
   async print(expression: Expression): Promise<string> {
-    if (expression.class === 'COLUMN_REF' && isId(expression.column_names.join('.'))) return expression.column_names.join('.')
+    if (expression.class === 'COLUMN_REF' && isId(expression.column_names.join('.')))
+      return expression.column_names.join('.')
     return sqlOfExpression(this.db, expression)
   }
 
@@ -47,7 +48,9 @@ export class Analyzer {
     } catch (error) {
       if (error instanceof SqlError) throw error
       // The rest of the message quotes generated SQL.
-      const [problem = ''] = (error as Error).message.replace(/^[\w ]+ Error: /, '').split(/\n+(?:LINE \d|\s*Candidate functions)/)
+      const [problem = ''] = (error as Error).message
+        .replace(/^[\w ]+ Error: /, '')
+        .split(/\n+(?:LINE \d|\s*Candidate functions)/)
       throw new SqlError('invalid', this.readable(problem.replaceAll('\n', ' ')), position)
     }
   }

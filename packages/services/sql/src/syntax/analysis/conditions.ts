@@ -4,7 +4,7 @@ import { microsOf } from '../windows.ts'
 import type { Analyzer } from './analyzer.ts'
 import { idsIn, readsOnly } from './ids.ts'
 import { type Condition, idsOf, type JoinOf, type Relation, type ShiftedTime } from './relation.ts'
-import { printScalar } from './resolve.ts'
+import { isVolatile, printScalar } from './resolve.ts'
 
 type Operator = NonNullable<Condition['comparison']>['operator']
 
@@ -18,18 +18,31 @@ const operators: Readonly<Record<string, Operator>> = {
 
 export const mirrored = { '=': '=', '<': '>', '<=': '>=', '>': '<', '>=': '<=' } as const
 
-export const compare = (type: string, left: Expression, right: Expression): Expression => ({ class: 'COMPARISON', type, alias: '', left, right })
+export const compare = (type: string, left: Expression, right: Expression): Expression => ({
+  class: 'COMPARISON',
+  type,
+  alias: '',
+  left,
+  right
+})
 
 /** Splits a resolved condition into its parts. */
-export async function conditionsOf(analyzer: Analyzer, condition: Expression | null, clause: string): Promise<Condition[]> {
+export async function conditionsOf(
+  analyzer: Analyzer,
+  condition: Expression | null,
+  clause: string
+): Promise<Condition[]> {
   const conditions: Condition[] = []
   for (const written of conjunctsOf(condition)) {
     const whole = await printScalar(analyzer, written, clause)
     await analyzer.typeOf(whole, written.query_location)
     // Splitting evaluates the operand twice.
     const parts =
-      written.class === 'BETWEEN' && !analyzer.volatile
-        ? [compare('COMPARE_GREATERTHANOREQUALTO', written.input, written.lower), compare('COMPARE_LESSTHANOREQUALTO', written.input, written.upper)]
+      written.class === 'BETWEEN' && !isVolatile(analyzer, written.input)
+        ? [
+            compare('COMPARE_GREATERTHANOREQUALTO', written.input, written.lower),
+            compare('COMPARE_LESSTHANOREQUALTO', written.input, written.upper)
+          ]
         : [written]
     for (const part of parts) conditions.push(await conditionOf(analyzer, part))
   }
@@ -65,14 +78,12 @@ async function shiftedTime(analyzer: Analyzer, expression: Expression): Promise<
   return { time: asTimestamp(sql, type), offset: 0 }
 }
 
-export const asTimestamp = (sql: string, type: string): string => (type === 'TIMESTAMP' ? sql : `CAST(${sql} AS TIMESTAMP)`)
+export const asTimestamp = (sql: string, type: string): string =>
+  type === 'TIMESTAMP' ? sql : `CAST(${sql} AS TIMESTAMP)`
 
 /** Filters a relation. Conditions move into joins, which find their bounds there and then keep fewer rows. */
-export function filtered(analyzer: Analyzer, relation: Relation, conditions: readonly Condition[]): Relation {
-  return conditions.reduce<Relation>(
-    (input, condition) => (analyzer.volatile ? { kind: 'filter', input, condition } : withFilter(input, condition)),
-    relation
-  )
+export function filtered(relation: Relation, conditions: readonly Condition[]): Relation {
+  return conditions.reduce(withFilter, relation)
 }
 
 const withFilter = (input: Relation, condition: Condition): Relation =>
@@ -105,7 +116,8 @@ export function withJoinCondition(join: JoinOf, condition: Condition): JoinOf {
 
 function upperBound({ comparison }: Condition, id: string): number {
   if (!comparison || (comparison.left !== id && comparison.right !== id)) return Infinity
-  const [operator, bound] = comparison.left === id ? [comparison.operator, comparison.right] : [mirrored[comparison.operator], comparison.left]
+  const [operator, bound] =
+    comparison.left === id ? [comparison.operator, comparison.right] : [mirrored[comparison.operator], comparison.left]
   if (!/^\d+$/.test(bound) || operator.startsWith('>')) return Infinity
   return Number(bound) - (operator === '<' ? 1 : 0)
 }

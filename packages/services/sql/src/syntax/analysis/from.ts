@@ -20,12 +20,18 @@ export interface Subqueries {
 
 export async function analyzeFrom(analyzer: Analyzer, from: TableRef, subqueries: Subqueries): Promise<Source> {
   const position = from.query_location
-  if (from.sample) throw unsupported('A continuous query cannot sample. Filter by hash(column) % 100 instead.', position)
+  if (from.sample)
+    throw unsupported('A continuous query cannot sample. Filter by hash(column) % 100 instead.', position)
   if (from.type === 'JOIN') return analyzeJoin(analyzer, from, subqueries)
-  if (from.type === 'EMPTY') throw new SqlError('invalid', 'Every SELECT in a continuous query must read a topic. Add FROM.')
+  if (from.type === 'EMPTY')
+    throw new SqlError('invalid', 'Every SELECT in a continuous query must read a topic. Add FROM.')
   if (from.type !== 'BASE_TABLE' && from.type !== 'TABLE_FUNCTION' && from.type !== 'SUBQUERY')
-    throw unsupported('A continuous query cannot use VALUES, PIVOT, UNPIVOT or DESCRIBE. Use CASE, FILTER or a compacted topic.', position)
-  if (from.type === 'BASE_TABLE' && from.at_clause) throw unsupported('A topic has no versions for AT. Use ASOF JOIN.', position)
+    throw unsupported(
+      'A continuous query cannot use VALUES, PIVOT, UNPIVOT or DESCRIBE. Use CASE, FILTER or a compacted topic.',
+      position
+    )
+  if (from.type === 'BASE_TABLE' && from.at_clause)
+    throw unsupported('A topic has no versions for AT. Use ASOF JOIN.', position)
   const use = topicUseOf(from, subqueries.commonTables)
   if (use) return scan(analyzer, use, from)
   if (from.type === 'TABLE_FUNCTION') {
@@ -34,12 +40,18 @@ export async function analyzeFrom(analyzer: Analyzer, from: TableRef, subqueries
     throw unsupported(reason, position)
   }
   const name = from.type === 'BASE_TABLE' ? from.table_name : 'unnamed_subquery'
-  const selection = await (from.type === 'SUBQUERY' ? subqueries.analyze(from.subquery.node) : subqueries.commonTables.get(name.toLowerCase())?.())
+  const selection = await (from.type === 'SUBQUERY'
+    ? subqueries.analyze(from.subquery.node)
+    : subqueries.commonTables.get(name.toLowerCase())?.())
   if (!selection) throw new Error(`${name} is neither a topic nor a common table`)
   return { relation: selection.relation, scope: scopeOf(from.alias || name, selection.columns, from.column_name_alias) }
 }
 
-function scan(analyzer: Analyzer, { topic, mode }: TopicUse, from: TableRef & { column_name_alias: readonly string[] }): Source {
+function scan(
+  analyzer: Analyzer,
+  { topic, mode }: TopicUse,
+  from: TableRef & { column_name_alias: readonly string[] }
+): Source {
   const found = analyzer.tables.get(topic)
   if (!found) throw new SqlError('not-found', `The topic ${topic} does not exist.`, from.query_location)
   const table = mode === 'latest' ? latestOf(found) : found
@@ -57,7 +69,11 @@ async function analyzeWindows(analyzer: Analyzer, call: TableFunction, subquerie
   const source = await analyzeFrom(analyzer, table, subqueries)
   const taken = source.scope.find(({ name }) => /^window_(?:start|end)$/i.test(name))
   if (taken)
-    throw new SqlError('invalid', `The table of ${spec.kind} already has a column ${taken.name}. Rename it in a subquery.`, call.query_location)
+    throw new SqlError(
+      'invalid',
+      `The table of ${spec.kind} already has a column ${taken.name}. Rename it in a subquery.`,
+      call.query_location
+    )
   const [written = '', ...keySql] = await Promise.all(
     [time, ...keys].map((part) => printScalar(analyzer, resolve(analyzer, part, source), `An argument of ${spec.kind}`))
   )
@@ -71,7 +87,10 @@ async function analyzeWindows(analyzer: Analyzer, call: TableFunction, subquerie
   for (const sql of keySql) [input, keyIds[keyIds.length]] = await analyzer.withColumn(input, sql)
   const [start, end] = [analyzer.addColumn('TIMESTAMP', 'window_start'), analyzer.addColumn('TIMESTAMP', 'window_end')]
   const columns = [...source.scope, { name: 'window_start', id: start }, { name: 'window_end', id: end }]
-  return { relation: { kind: 'windows', input, spec, time: timeId, keys: keyIds, start, end }, scope: scopeOf(alias, columns) }
+  return {
+    relation: { kind: 'windows', input, spec, time: timeId, keys: keyIds, start, end },
+    scope: scopeOf(alias, columns)
+  }
 }
 
 async function analyzeJoin(analyzer: Analyzer, join: Join, subqueries: Subqueries): Promise<Source> {
@@ -82,9 +101,14 @@ async function analyzeJoin(analyzer: Analyzer, join: Join, subqueries: Subquerie
   const right = await analyzeFrom(analyzer, join.right, subqueries)
   const isAsOf = join.ref_type === 'ASOF'
   const isSwapped = join.join_type === 'RIGHT'
-  const type = (['INNER', 'LEFT', 'FULL', 'SEMI', 'ANTI'] as const).find((known) => known === (isSwapped ? 'LEFT' : join.join_type))
+  const type = (['INNER', 'LEFT', 'FULL', 'SEMI', 'ANTI'] as const).find(
+    (known) => known === (isSwapped ? 'LEFT' : join.join_type)
+  )
   if (!type || !['REGULAR', 'CROSS', 'ASOF'].includes(join.ref_type) || (isAsOf && isSwapped))
-    throw unsupported(`A continuous query cannot use a ${join.ref_type} ${join.join_type} JOIN. Use JOIN or LEFT JOIN with ON.`, position)
+    throw unsupported(
+      `A continuous query cannot use a ${join.ref_type} ${join.join_type} JOIN. Use JOIN or LEFT JOIN with ON.`,
+      position
+    )
   if (type === 'FULL' && join.using_columns.length > 0)
     throw unsupported('A continuous query cannot use FULL JOIN with USING. Write the condition with ON.', position)
 
@@ -101,13 +125,17 @@ async function analyzeJoin(analyzer: Analyzer, join: Join, subqueries: Subquerie
     scope = scope.flatMap((column) => {
       if (!sameName(column.name, name) || column.isMerged) return [column]
       if (column.id === b) return [{ ...column, isMerged: true }]
-      return isSwapped ? [{ ...column, table: '', id: b }, { ...column, isMerged: true }] : [column]
+      return isSwapped
+        ? [
+            { ...column, table: '', id: b },
+            { ...column, isMerged: true }
+          ]
+        : [column]
     })
   }
   const [first, second] = isSwapped ? [right, left] : [left, right]
   let relation: JoinOf = { kind: 'join', type, isAsOf, left: first.relation, right: second.relation, conditions: [] }
-  for (const part of written)
-    relation = (await conditionsOf(analyzer, part, 'ON')).reduce(withJoinCondition, relation)
+  for (const part of written) relation = (await conditionsOf(analyzer, part, 'ON')).reduce(withJoinCondition, relation)
   return { relation, scope: type === 'SEMI' || type === 'ANTI' ? left.scope : scope }
 }
 
@@ -117,16 +145,27 @@ async function analyzeUnnest(analyzer: Analyzer, left: Source, join: Join, call:
   const condition = join.condition ? await analyzer.print(join.condition) : 'true'
   const isPlain = ['INNER', 'LEFT'].includes(join.join_type) && join.using_columns.length === 0 && condition === 'true'
   if (!operand || others.length > 0 || !isPlain || call.sample)
-    throw unsupported('In FROM, unnest takes one list, and is joined with a comma or with LEFT JOIN … ON true.', call.query_location)
+    throw unsupported(
+      'In FROM, unnest takes one list, and is joined with a comma or with LEFT JOIN … ON true.',
+      call.query_location
+    )
   const list = await printScalar(analyzer, resolve(analyzer, operand.expression, left), 'unnest')
   const listType = await analyzer.typeOf(list, call.query_location)
   if (!listType.endsWith(']'))
-    throw new SqlError('invalid', `In FROM, unnest needs a list, but its argument has the type ${listType}.`, call.query_location)
+    throw new SqlError(
+      'invalid',
+      `In FROM, unnest needs a list, but its argument has the type ${listType}.`,
+      call.query_location
+    )
   const lists = [{ name: call.alias || 'unnest', values: list }]
-  if (call.with_ordinality === 'WITH_ORDINALITY') lists.push({ name: 'ordinality', values: `generate_series(1, len(${list}))` })
+  if (call.with_ordinality === 'WITH_ORDINALITY')
+    lists.push({ name: 'ordinality', values: `generate_series(1, len(${list}))` })
   const items = []
   for (const { name, values } of lists) {
-    const sql = join.join_type === 'LEFT' ? `unnest(CASE WHEN len(${list}) > 0 THEN ${values} ELSE [NULL] END)` : `unnest(${values})`
+    const sql =
+      join.join_type === 'LEFT'
+        ? `unnest(CASE WHEN len(${list}) > 0 THEN ${values} ELSE [NULL] END)`
+        : `unnest(${values})`
     const id = analyzer.addColumn(await analyzer.typeOf(sql), name)
     items.push({ name, id, ids: [id], sql, unnests: true })
   }

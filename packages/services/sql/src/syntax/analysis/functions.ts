@@ -10,7 +10,13 @@ export interface FunctionKinds {
 }
 
 /** SQL writes these functions without parentheses, so the parser reads them as columns. */
-export const clockKeywords = new Set(['current_date', 'current_time', 'current_timestamp', 'localtime', 'localtimestamp'])
+export const clockKeywords = new Set([
+  'current_date',
+  'current_time',
+  'current_timestamp',
+  'localtime',
+  'localtimestamp'
+])
 
 const cache = new WeakMap<Database, Promise<FunctionKinds>>()
 
@@ -28,7 +34,11 @@ async function readKinds(db: Database): Promise<FunctionKinds> {
   const named = (wanted: string): string[] => rows.filter(([, type]) => type === wanted).map(([name]) => name)
   const macros = rows.map(([name, , definition]) => {
     const words = (definition ?? '').replaceAll(/'[^']*'|"/g, '').matchAll(/(\w+)\(|\b(current_\w+)/g)
-    return { name, calls: [...words].map((match) => match[1] ?? match[2] ?? ''), hasSubquery: definition?.includes('(SELECT ') }
+    return {
+      name,
+      calls: [...words].map((match) => match[1] ?? match[2] ?? ''),
+      hasSubquery: definition?.includes('(SELECT ')
+    }
   })
   const withCallers = (names: readonly string[], callers = macros): Set<string> => {
     const found = new Set(names)

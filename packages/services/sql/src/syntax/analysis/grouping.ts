@@ -15,11 +15,13 @@ export interface Rewritten {
   rewrite(expression: Expression): Expression
 }
 
-export const replacing = (ids: ReadonlyMap<string, Id>) => (root: Expression): Expression =>
-  mapExpressions(root, (expression) => {
-    const id = ids.get(fingerprint(expression))
-    return id === undefined ? undefined : { ...columnRef(id), alias: expression.alias }
-  })
+export const replacing =
+  (ids: ReadonlyMap<string, Id>) =>
+  (root: Expression): Expression =>
+    mapExpressions(root, (expression) => {
+      const id = ids.get(fingerprint(expression))
+      return id === undefined ? undefined : { ...columnRef(id), alias: expression.alias }
+    })
 
 const columnsIn = (expression: Expression): Expression[] =>
   expressionsIn(expression).filter((part) => part.class === 'COLUMN_REF' && isId(part.column_names.join('.')))
@@ -36,19 +38,34 @@ export function groupsOf(analyzer: Analyzer, select: Select, { scope }: Source, 
   if (select.group_sets.length > 1)
     throw unsupported('A continuous query cannot use GROUPING SETS, ROLLUP or CUBE. Create one view for each grouping.')
   if (select.aggregate_handling !== 'FORCE_AGGREGATES')
-    return select.group_expressions.map((written) => itemAt(written, list) ?? resolve(analyzer, written, { scope, aliases: list.aliases }))
+    return select.group_expressions.map(
+      (written) => itemAt(written, list) ?? resolve(analyzer, written, { scope, aliases: list.aliases })
+    )
   return list.items
     .map(({ expression }) => expression)
-    .filter((item) => columnsIn(item).length > 0 && !expressionsIn(item).some((part) => part.class === 'WINDOW' || isAggregate(analyzer, part)))
+    .filter(
+      (item) =>
+        columnsIn(item).length > 0 &&
+        !expressionsIn(item).some((part) => part.class === 'WINDOW' || isAggregate(analyzer, part))
+    )
 }
 
 /** Groups a relation, and computes the aggregates that `uses` contain. */
-export async function grouped(analyzer: Analyzer, source: Relation, groups: readonly Expression[], uses: readonly Expression[]): Promise<Rewritten> {
+export async function grouped(
+  analyzer: Analyzer,
+  source: Relation,
+  groups: readonly Expression[],
+  uses: readonly Expression[]
+): Promise<Rewritten> {
   const ids = new Map<string, Id>()
   let input = source
   for (const group of groups) {
     if (ids.has(fingerprint(group))) continue
-    const [extended, id] = await analyzer.withColumn(input, await printScalar(analyzer, group, 'GROUP BY'), group.query_location)
+    const [extended, id] = await analyzer.withColumn(
+      input,
+      await printScalar(analyzer, group, 'GROUP BY'),
+      group.query_location
+    )
     input = extended
     ids.set(fingerprint(group), id)
   }

@@ -11,7 +11,11 @@ interface OverClause {
 }
 
 /** Computes the window functions that `uses` contain. */
-export async function withWindowFunctions(analyzer: Analyzer, input: Relation, uses: readonly Expression[]): Promise<Rewritten> {
+export async function withWindowFunctions(
+  analyzer: Analyzer,
+  input: Relation,
+  uses: readonly Expression[]
+): Promise<Rewritten> {
   const ids = new Map<string, Id>()
   let relation = input
   for (const call of expressionsIn(uses)) {
@@ -37,7 +41,11 @@ export async function firstRows(analyzer: Analyzer, input: Relation, over: OverC
   return { kind: 'filter', input: numbered, condition: { sql: `${id} = 1` } }
 }
 
-async function clauseOf(analyzer: Analyzer, source: Relation, over: OverClause): Promise<Pick<Over, 'input' | 'partition' | 'orders'>> {
+async function clauseOf(
+  analyzer: Analyzer,
+  source: Relation,
+  over: OverClause
+): Promise<Pick<Over, 'input' | 'partition' | 'orders'>> {
   let input = source
   const partition = new Set<Id>()
   for (const expression of over.partitions) {
@@ -49,7 +57,11 @@ async function clauseOf(analyzer: Analyzer, source: Relation, over: OverClause):
   for (const { expression, type, null_order: nulls } of over.orders) {
     const isDescending = type === 'DESCENDING'
     const value = await printScalar(analyzer, expression, 'ORDER BY')
-    orders.push({ sql: `${value} ${isDescending ? 'DESC' : 'ASC'} ${nulls === 'NULLS FIRST' ? nulls : 'NULLS LAST'}`, isDescending })
+    orders.push({
+      value,
+      sql: `${value} ${isDescending ? 'DESC' : 'ASC'} ${nulls === 'NULLS FIRST' ? nulls : 'NULLS LAST'}`,
+      isDescending
+    })
   }
   return { input, partition: [...partition], orders }
 }

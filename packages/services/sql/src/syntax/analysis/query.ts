@@ -7,7 +7,11 @@ import { sameName, scopeOf } from './scope.ts'
 import { analyzeSelect } from './select.ts'
 
 /** Turns the syntax tree of a continuous query into relational operators. */
-export async function analyzeQuery(analyzer: Analyzer, query: Query, outer: Subqueries['commonTables'] = new Map()): Promise<Selection> {
+export async function analyzeQuery(
+  analyzer: Analyzer,
+  query: Query,
+  outer: Subqueries['commonTables'] = new Map()
+): Promise<Selection> {
   if (query.type === 'RECURSIVE_CTE_NODE') throw unsupported('A continuous query cannot be recursive.')
   checkModifiers(query)
   const commonTables = new Map(outer)
@@ -19,20 +23,30 @@ export async function analyzeQuery(analyzer: Analyzer, query: Query, outer: Subq
     })
   }
   const subqueries = { commonTables, analyze: (inner: Query) => analyzeQuery(analyzer, inner, commonTables) }
-  return query.type === 'SELECT_NODE' ? analyzeSelect(analyzer, query, subqueries) : analyzeUnion(analyzer, query, subqueries)
+  return query.type === 'SELECT_NODE'
+    ? analyzeSelect(analyzer, query, subqueries)
+    : analyzeUnion(analyzer, query, subqueries)
 }
 
 function checkModifiers({ modifiers }: Query): void {
-  const hasDistinctOn = modifiers.some((modifier) => modifier.type === 'DISTINCT_MODIFIER' && modifier.distinct_on_targets.length > 0)
+  const hasDistinctOn = modifiers.some(
+    (modifier) => modifier.type === 'DISTINCT_MODIFIER' && modifier.distinct_on_targets.length > 0
+  )
   if (modifiers.some(({ type }) => type.startsWith('LIMIT')))
-    throw unsupported('A continuous query cannot have LIMIT. To keep the top rows in a view, select row_number() OVER (ORDER BY …) AS rank and add QUALIFY rank <= 10.')
+    throw unsupported(
+      'A continuous query cannot have LIMIT. To keep the top rows in a view, select row_number() OVER (ORDER BY …) AS rank and add QUALIFY rank <= 10.'
+    )
   if (!hasDistinctOn && modifiers.some(({ type }) => type === 'ORDER_MODIFIER'))
-    throw unsupported('A continuous query cannot have ORDER BY, because its result never ends. Sort when you query the result.')
+    throw unsupported(
+      'A continuous query cannot have ORDER BY, because its result never ends. Sort when you query the result.'
+    )
 }
 
 async function analyzeUnion(analyzer: Analyzer, union: SetOperation, subqueries: Subqueries): Promise<Selection> {
   if (!union.setop_type.startsWith('UNION'))
-    throw unsupported(`A continuous query cannot use ${union.setop_type}. Use a SEMI JOIN or an ANTI JOIN with a table.`)
+    throw unsupported(
+      `A continuous query cannot use ${union.setop_type}. Use a SEMI JOIN or an ANTI JOIN with a table.`
+    )
   const selections: Selection[] = []
   for (const child of union.children) selections.push(await subqueries.analyze(child))
   const isByName = union.setop_type === 'UNION_BY_NAME'
@@ -40,14 +54,22 @@ async function analyzeUnion(analyzer: Analyzer, union: SetOperation, subqueries:
     .flatMap(({ columns }) => columns.map(({ name }) => name))
     .filter((name, index, all) => !isByName || all.findIndex((other) => sameName(other, name)) === index)
   if (!isByName && selections.some(({ columns }) => columns.length !== names.length))
-    throw new SqlError('invalid', 'The sides of UNION have different numbers of columns. Use UNION ALL BY NAME to match them by name.')
+    throw new SqlError(
+      'invalid',
+      'The sides of UNION have different numbers of columns. Use UNION ALL BY NAME to match them by name.'
+    )
   const sources = selections.map(({ columns }) =>
     names.map((name, index) => (isByName ? columns.find((column) => sameName(column.name, name)) : columns[index])?.id)
   )
   // DuckDB chooses the common types, and it converts more freely for UNION than for any function.
-  const united = sources.map((ids) => `SELECT ${ids.map((id) => (id ? `NULL::${analyzer.types.of(id)}` : 'NULL')).join(', ')}`)
+  const united = sources.map(
+    (ids) => `SELECT ${ids.map((id) => (id ? `NULL::${analyzer.types.of(id)}` : 'NULL')).join(', ')}`
+  )
   const described = await analyzer.db.columnsOf(united.join(' UNION ALL '))
-  const columns = described.map(({ type }, index) => ({ name: names[index] ?? '', id: analyzer.addColumn(type, names[index] ?? '') }))
+  const columns = described.map(({ type }, index) => ({
+    name: names[index] ?? '',
+    id: analyzer.addColumn(type, names[index] ?? '')
+  }))
   const branches = selections.map(({ relation }, branch) => ({
     input: relation,
     values: described.map(({ type }, index) => {

@@ -96,8 +96,8 @@ export interface Over {
   readonly sql: string
   readonly name: string
   readonly partition: readonly Id[]
-  /** Such as `__c1 DESC NULLS LAST`. */
-  readonly orders: readonly { readonly sql: string; readonly isDescending: boolean }[]
+  /** `sql` is the `value` with its direction, such as `__c1 DESC NULLS LAST`. */
+  readonly orders: readonly { readonly value: string; readonly sql: string; readonly isDescending: boolean }[]
   /** The highest value of the column that a later filter lets through. */
   readonly limit?: number
   readonly position: number | undefined
@@ -151,8 +151,4 @@ export function idsOf(relation: Relation): Id[] {
 
 /** The error for a valid SELECT whose result Gregor cannot keep current. */
 export const unsupported = (reason: string, position?: number): SqlError =>
-  new SqlError(
-    'unsupported',
-    `${reason} To run the query on Apache Flink, see gregor sql flink --help.`,
-    position
-  )
+  new SqlError('unsupported', `${reason} To run the query on Apache Flink, see gregor sql flink --help.`, position)

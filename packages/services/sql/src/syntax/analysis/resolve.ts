@@ -37,17 +37,25 @@ export function resolve(analyzer: Analyzer, root: Expression, names: Names): Exp
         return resolveCall(analyzer, expression, names)
       case 'LAMBDA': {
         if (expression.syntax_type !== 'LAMBDA_KEYWORD') return undefined
-        const own = expressionsIn(expression.lhs).flatMap((part) => (part.class === 'COLUMN_REF' ? part.column_names : []))
+        const own = expressionsIn(expression.lhs).flatMap((part) =>
+          part.class === 'COLUMN_REF' ? part.column_names : []
+        )
         const parameters = [...(names.parameters ?? []), ...own.map((name) => name.toLowerCase())]
         const reserved = parameters.find(isId)
         if (reserved) throw new SqlError('invalid', `The name ${reserved} is reserved. Rename the parameter.`, position)
         return { ...expression, expr: resolve(analyzer, expression.expr, { ...names, parameters }) }
       }
       case 'SUBQUERY':
-        throw unsupported('A continuous query cannot have a subquery in an expression. Join the subquery in FROM instead.', position)
+        throw unsupported(
+          'A continuous query cannot have a subquery in an expression. Join the subquery in FROM instead.',
+          position
+        )
       case 'STAR':
       case 'POSITIONAL_REFERENCE':
-        throw unsupported('A continuous query cannot use *, COLUMNS or # inside an expression. Name the columns.', position)
+        throw unsupported(
+          'A continuous query cannot use *, COLUMNS or # inside an expression. Name the columns.',
+          position
+        )
       case 'COLLATE':
         throw unsupported('A continuous query cannot use COLLATE. Compare the results of lower() instead.', position)
       default:
@@ -66,7 +74,7 @@ function resolveColumn(analyzer: Analyzer, reference: ColumnRef, { scope, aliase
   const aliased = aliases?.get(first)
   if (aliased) {
     // An alias stands for one value, but its expression would be evaluated twice.
-    if (expressionsIn(aliased).some((part) => part.class === 'FUNCTION' && analyzer.functions.volatile.has(part.function_name)))
+    if (isVolatile(analyzer, aliased))
       throw new SqlError('invalid', `The value of ${first} changes at each use. Compute it in a subquery.`, position)
     return path.slice(1).reduce(memberOf, aliased)
   }
@@ -79,7 +87,8 @@ function resolveCall(analyzer: Analyzer, written: FunctionCall, names: Names): E
   const name = written.function_name.toLowerCase()
   const qualifier = written.qualified_name.path.slice(0, -1)
   // `x.lower()` means `lower(x)`.
-  const isMethod = qualifier.length > 0 && !['main', 'system', 'system.main', 'pg_catalog'].includes(qualifier.join('.'))
+  const isMethod =
+    qualifier.length > 0 && !['main', 'system', 'system.main', 'pg_catalog'].includes(qualifier.join('.'))
   const operands = [...(isMethod ? [{ name: '', expression: columnRef(...qualifier) }] : []), ...written.arguments]
   const call = {
     ...written,
@@ -95,7 +104,9 @@ function resolveCall(analyzer: Analyzer, written: FunctionCall, names: Names): E
   }
   if (analyzer.functions.volatile.has(name) || (name === 'age' && operands.length === 1))
     analyzer.volatile ??= { name: `${name}()`, position: written.query_location }
-  return mapFields(call, (field) => mapExpressions(field, (part) => ({ ...resolve(analyzer, part, names), alias: part.alias })))
+  return mapFields(call, (field) =>
+    mapExpressions(field, (part) => ({ ...resolve(analyzer, part, names), alias: part.alias }))
+  )
 }
 
 /** Equal for expressions that differ only in their position and alias. */
@@ -107,6 +118,11 @@ export const fingerprint = (expression: Expression): string =>
 export const isAggregate = (analyzer: Analyzer, expression: Expression): expression is FunctionCall =>
   expression.class === 'FUNCTION' && analyzer.functions.aggregates.has(expression.function_name)
 
+export const isVolatile = (analyzer: Analyzer, expression: Expression): boolean =>
+  expressionsIn(expression).some(
+    (part) => part.class === 'FUNCTION' && analyzer.functions.volatile.has(part.function_name)
+  )
+
 export const isUnnest = (analyzer: Analyzer, expression: Expression): boolean =>
   expression.class === 'FUNCTION' && analyzer.functions.unnesting.has(expression.function_name)
 
@@ -115,7 +131,11 @@ export function printScalar(analyzer: Analyzer, expression: Expression, clause: 
   for (const part of expressionsIn(expression)) {
     if (part.class !== 'FUNCTION' && part.class !== 'WINDOW') continue
     if (part.class === 'WINDOW' || isUnnest(analyzer, part) || analyzer.functions.aggregates.has(part.function_name))
-      throw new SqlError('invalid', `${clause} cannot contain ${part.function_name}(). Compute it in a subquery.`, part.query_location)
+      throw new SqlError(
+        'invalid',
+        `${clause} cannot contain ${part.function_name}(). Compute it in a subquery.`,
+        part.query_location
+      )
   }
   return analyzer.print(expression)
 }

@@ -24,10 +24,17 @@ export interface FoundColumn extends NamedColumn {
   readonly fields: readonly string[]
 }
 
-export function findColumn(scope: readonly ScopeColumn[], names: readonly string[], position?: number): FoundColumn | undefined {
+export function findColumn(
+  scope: readonly ScopeColumn[],
+  names: readonly string[],
+  position?: number
+): FoundColumn | undefined {
   const [first = '', second] = names
-  const qualified = scope.filter(({ table, name }) => second !== undefined && sameName(table, first) && sameName(name, second))
-  const [column, other] = qualified.length > 0 ? qualified : scope.filter(({ name, isMerged }) => !isMerged && sameName(name, first))
+  const qualified = scope.filter(
+    ({ table, name }) => second !== undefined && sameName(table, first) && sameName(name, second)
+  )
+  const [column, other] =
+    qualified.length > 0 ? qualified : scope.filter(({ name, isMerged }) => !isMerged && sameName(name, first))
   if (column && other) {
     const message = `The column ${column.name} is ambiguous. Write ${column.table}.${column.name} or ${other.table}.${other.name}.`
     throw new SqlError('invalid', message, position)
@@ -37,7 +44,10 @@ export function findColumn(scope: readonly ScopeColumn[], names: readonly string
 
 export function unknownColumn(scope: readonly ScopeColumn[], names: readonly string[], position?: number): SqlError {
   const written = names.join('.')
-  const nearest = nearestName(written, scope.map(({ table, name }) => (names.length > 1 ? `${table}.${name}` : name)))
+  const nearest = nearestName(
+    written,
+    scope.map(({ table, name }) => (names.length > 1 ? `${table}.${name}` : name))
+  )
   const visible = scope.filter(({ isHidden }) => !isHidden).map(({ name }) => name)
   const hint = nearest === undefined ? `The columns are: ${visible.join(', ')}.` : `Did you mean ${nearest}?`
   return new SqlError('invalid', `The column ${written} does not exist. ${hint}`, position)

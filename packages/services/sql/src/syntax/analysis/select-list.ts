@@ -17,7 +17,11 @@ export interface SelectList {
 }
 
 /** Resolves a select list, expands its stars, and names its columns as DuckDB does. */
-export async function resolveSelectList(analyzer: Analyzer, list: readonly Expression[], scope: readonly ScopeColumn[]): Promise<SelectList> {
+export async function resolveSelectList(
+  analyzer: Analyzer,
+  list: readonly Expression[],
+  scope: readonly ScopeColumn[]
+): Promise<SelectList> {
   const items: Item[] = []
   const aliases = new Map<string, Expression>()
   for (const written of list) {
@@ -39,15 +43,18 @@ async function defaultName(analyzer: Analyzer, written: Expression, scope: reado
 }
 
 async function expandStar(analyzer: Analyzer, star: Star, scope: readonly ScopeColumn[]): Promise<Item[]> {
-  if (star.columns || star.expr) throw unsupported('A continuous query cannot use COLUMNS. Name the columns.', star.query_location)
+  if (star.columns || star.expr)
+    throw unsupported('A continuous query cannot use COLUMNS. Name the columns.', star.query_location)
   const columns = await columnsOfStar(analyzer, star, scope)
   const unqualified = (column: string): QualifiedColumn => ({ table: '', column })
   const excluded = [...star.exclude_list.map(unqualified), ...star.qualified_exclude_list]
   const matches = (wanted: QualifiedColumn, { table, name }: { table: string; name: string }): boolean =>
     sameName(wanted.column, name) && (wanted.table === '' || sameName(wanted.table, table))
-  const missing = [...excluded, ...star.replace_list.map(({ key }) => unqualified(key)), ...star.rename_list.map(({ key }) => key)].find(
-    (wanted) => ![...columns, ...scope].some((column) => matches(wanted, column))
-  )
+  const missing = [
+    ...excluded,
+    ...star.replace_list.map(({ key }) => unqualified(key)),
+    ...star.rename_list.map(({ key }) => key)
+  ].find((wanted) => ![...columns, ...scope].some((column) => matches(wanted, column)))
   if (missing) throw unknownColumn(scope, [missing.column], star.query_location)
   return columns
     .filter((column) => !excluded.some((wanted) => matches(wanted, column)))
@@ -60,11 +67,17 @@ async function expandStar(analyzer: Analyzer, star: Star, scope: readonly ScopeC
     })
 }
 
-async function columnsOfStar(analyzer: Analyzer, star: Star, scope: readonly ScopeColumn[]): Promise<(Item & { table: string })[]> {
+async function columnsOfStar(
+  analyzer: Analyzer,
+  star: Star,
+  scope: readonly ScopeColumn[]
+): Promise<(Item & { table: string })[]> {
   const qualifier = star.relation_name
   const own = scope.filter(({ table, isMerged }) => (qualifier === '' ? !isMerged : sameName(table, qualifier)))
   if (own.length > 0)
-    return own.filter(({ isHidden }) => !isHidden).map(({ table, name, id }) => ({ table, name, expression: columnRef(id) }))
+    return own
+      .filter(({ isHidden }) => !isHidden)
+      .map(({ table, name, id }) => ({ table, name, expression: columnRef(id) }))
   const struct = findColumn(scope, [qualifier], star.query_location)
   if (!struct || !/^STRUCT\(.*\)$/s.test(analyzer.types.of(struct.id)))
     throw new SqlError('invalid', `${qualifier} is neither a table in FROM nor a struct.`, star.query_location)

@@ -19,7 +19,7 @@ export async function analyzeSelect(analyzer: Analyzer, select: Select, subqueri
   const list = await resolveSelectList(analyzer, select.select_list, source.scope)
   const names = { scope: source.scope, aliases: list.aliases }
   const where = select.where_clause && resolve(analyzer, select.where_clause, names)
-  let relation = filtered(analyzer, source.relation, await conditionsOf(analyzer, where, 'WHERE'))
+  let relation = filtered(source.relation, await conditionsOf(analyzer, where, 'WHERE'))
 
   const groups = groupsOf(analyzer, select, source, list)
   const having = select.having && resolveHaving(analyzer, select.having, source.scope, list, groups)
@@ -29,14 +29,18 @@ export async function analyzeSelect(analyzer: Analyzer, select: Select, subqueri
   later.push(...distinct.orders.map(({ expression }) => expression))
 
   let afterGrouping = (expression: Expression): Expression => expression
-  if (groups.length > 0 || having || expressionsIn(later).some((part) => isAggregate(analyzer, part))) {
+  if (
+    groups.length + select.group_sets.length > 0 ||
+    having ||
+    expressionsIn(later).some((part) => isAggregate(analyzer, part))
+  ) {
     const result = await grouped(analyzer, relation, groups, having ? [...later, having] : later)
     afterGrouping = (expression) => result.rewrite(expression)
-    relation = filtered(analyzer, result.relation, await conditionsOf(analyzer, having && afterGrouping(having), 'HAVING'))
+    relation = filtered(result.relation, await conditionsOf(analyzer, having && afterGrouping(having), 'HAVING'))
   }
   const numbered = await withWindowFunctions(analyzer, relation, later.map(afterGrouping))
   const final = (expression: Expression): Expression => numbered.rewrite(afterGrouping(expression))
-  relation = filtered(analyzer, numbered.relation, await conditionsOf(analyzer, qualify && final(qualify), 'QUALIFY'))
+  relation = filtered(numbered.relation, await conditionsOf(analyzer, qualify && final(qualify), 'QUALIFY'))
 
   const items = list.items.map(({ name, expression }) => ({ name, expression: final(expression) }))
   const selection = await project(analyzer, relation, items)
@@ -52,11 +56,20 @@ export async function analyzeSelect(analyzer: Analyzer, select: Select, subqueri
     return column ? columnRef(column.id) : final(expression)
   }
   const orders = distinct.orders.map((order) => ({ ...order, expression: selected(order.expression) }))
-  return { columns, relation: await firstRows(analyzer, selection.relation, { partitions: distinct.targets.map(selected), orders }) }
+  return {
+    columns,
+    relation: await firstRows(analyzer, selection.relation, { partitions: distinct.targets.map(selected), orders })
+  }
 }
 
 /** Outside of aggregates, HAVING prefers an alias to a column that is not grouped. */
-function resolveHaving(analyzer: Analyzer, having: Expression, scope: readonly ScopeColumn[], { aliases }: SelectList, groups: readonly Expression[]): Expression {
+function resolveHaving(
+  analyzer: Analyzer,
+  having: Expression,
+  scope: readonly ScopeColumn[],
+  { aliases }: SelectList,
+  groups: readonly Expression[]
+): Expression {
   const qualified = mapExpressions(having, (part) => {
     if (part.class === 'FUNCTION' && analyzer.functions.aggregates.has(part.function_name.toLowerCase())) return part
     if (part.class !== 'COLUMN_REF' || part.column_names.length > 1) return undefined
@@ -75,7 +88,12 @@ interface Distinct {
   readonly orders: readonly Order[]
 }
 
-function distinctOf(analyzer: Analyzer, { modifiers }: Select, scope: readonly ScopeColumn[], list: SelectList): Distinct {
+function distinctOf(
+  analyzer: Analyzer,
+  { modifiers }: Select,
+  scope: readonly ScopeColumn[],
+  list: SelectList
+): Distinct {
   const target = (written: Expression): Expression =>
     itemAt(written, list) ??
     (written.class === 'COLUMN_REF' ? list.aliases.get(written.column_names.join('.').toLowerCase()) : undefined) ??
@@ -99,7 +117,9 @@ async function project(analyzer: Analyzer, input: Relation, items: readonly Item
       continue
     }
     const unnests = expressionsIn(expression).some((part) => isUnnest(analyzer, part))
-    const described = unnests ? await analyzer.describe(`${sql} AS __item`, expression.query_location) : [{ name: '__item', type: await analyzer.typeOf(sql, expression.query_location) }]
+    const described = unnests
+      ? await analyzer.describe(`${sql} AS __item`, expression.query_location)
+      : [{ name: '__item', type: await analyzer.typeOf(sql, expression.query_location) }]
     const added = described.map((column) => {
       const label = column.name === '__item' ? name : column.name
       return { name: label, id: analyzer.addColumn(column.type, label) }

@@ -4,7 +4,7 @@ import type { PlanBuilder } from '../builder.ts'
 import { groupBy, matching } from '../fragments.ts'
 import { appended, derived, type Flow, type Stage, union } from '../stage.ts'
 import { State } from '../state.ts'
-import { keyOf, mergeAggregates } from './merged-aggregate.ts'
+import { keyOf, mergeAggregates, operandsOf } from './merged-aggregate.ts'
 import { isMergeable, MERGEABLE_NAMES } from './partials.ts'
 import { boundsOf, closed, keysWithOneBound, untilClosed, windowAmong } from './windows.ts'
 
@@ -28,31 +28,48 @@ export function aggregate(plan: PlanBuilder, input: Stage, { groups, calls }: Ag
   if (!window) {
     if (unmergeable) throw unsupported(whyNotMergeable(unmergeable), unmergeable.position)
     const emits = calls.length > 0 ? 'changes' : 'new'
-    return stage(emits === 'changes', (used) => mergeAggregates(plan, input, { groups, calls: used, window, emits }))
+    return {
+      ...stage(emits === 'changes', (used) => mergeAggregates(plan, input, { groups, calls: used, window, emits })),
+      // DISTINCT passes a row on in the step in which it arrives.
+      trackTime: emits === 'new' ? input.trackTime : derived.trackTime
+    }
   }
   const bounds = closed(boundsOf(input, window).filter(({ id }) => groups.includes(id)))
   if (window.isClosed || unmergeable) {
     const source = untilClosed(plan, input, window)
     const emit = (used: readonly AggregateCall[]): Flow =>
-      appended(`(${groupedSql(groups, groups, used, source.emit(columnsFor(groups, used)).rows)})`)
+      appended(`(${groupedSql(groups, groups, used, source.emit(columnsFor(groups, used), operandsOf(used)).rows)})`)
     return { ...stage(false, emit), ...bounds }
   }
   if (isLast && plan.query.kind === 'view')
     return stage(true, (used) => mergeAggregates(plan, input, { groups, calls: used, window, emits: 'changes' }))
-  return { ...stage(false, (used) => mergeAggregates(plan, input, { groups, calls: used, window, emits: 'closed' })), ...bounds }
+  return {
+    ...stage(false, (used) => mergeAggregates(plan, input, { groups, calls: used, window, emits: 'closed' })),
+    ...bounds
+  }
 }
 
 const columnsFor = (groups: readonly Id[], calls: readonly AggregateCall[]): Id[] =>
   union(groups, idsIn(...calls.map(({ sql }) => sql)))
 
-const groupedSql = (keyItems: readonly string[], groups: readonly Id[], calls: readonly AggregateCall[], from: string): string =>
+const groupedSql = (
+  keyItems: readonly string[],
+  groups: readonly Id[],
+  calls: readonly AggregateCall[],
+  from: string
+): string =>
   `SELECT ${[...keyItems, ...calls.map(({ id, sql }) => `${sql} AS ${id}`), 'count(*) AS __count'].join(', ')} FROM ${from}${groupBy(groups)}`
 
 /** A minimum cannot be corrected when its row changes, so each touched group is computed again from its rows. */
 function recompute(plan: PlanBuilder, input: Stage, groups: readonly Id[], calls: readonly AggregateCall[]): Flow {
   const { rows, snapshot } = input.emit(columnsFor(groups, calls))
   const key = keyOf(plan, groups)
-  const state = new State(plan, 'results', key.ids, calls.map(({ id }) => id))
+  const state = new State(
+    plan,
+    'results',
+    key.ids,
+    calls.map(({ id }) => id)
+  )
   if (groups.length === 0)
     return state.replace(plan.table(`FROM ${state.name}`), groupedSql(key.items, groups, calls, snapshot))
   return state.replace(state.read(rows, groups), groupedSql(groups, groups, calls, matching(snapshot, rows, groups)))
@@ -60,7 +77,8 @@ function recompute(plan: PlanBuilder, input: Stage, groups: readonly Id[], calls
 
 function whyNotMergeable({ name, isOrdered }: AggregateCall): string {
   const what = `This call of ${name}()${isOrdered ? ' with ORDER BY' : ''} needs all rows of a group, and a stream never ends.`
-  if (name === 'first' || name === 'last') return `${what} Use arg_min(value, _timestamp) or arg_max(value, _timestamp).`
+  if (name === 'first' || name === 'last')
+    return `${what} Use arg_min(value, _timestamp) or arg_max(value, _timestamp).`
   if (name === 'approx_count_distinct') return `${what} Use count(DISTINCT value).`
   return `${what} Group by the window_start of tumble or hop, or by the window_end of session. Without a window, these work: ${MERGEABLE_NAMES}.`
 }

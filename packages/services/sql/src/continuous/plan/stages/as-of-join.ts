@@ -11,12 +11,16 @@ import { storeRows, trackTime } from './windows.ts'
 export function asOfJoin(plan: PlanBuilder, sides: Sides, conditionCount: number): Stage {
   const { type, left, right, on, comparisons } = sides
   if (left.stage.isUpdating || right.stage.isUpdating)
-    throw unsupported('ASOF JOIN needs all versions of a row, but a compacted topic is read as its last values. Write history(topic).')
+    throw unsupported(
+      'ASOF JOIN needs all versions of a row, but a compacted topic is read as its last values. Write history(topic).'
+    )
   const equalities = comparisons.filter(({ operator }) => operator === '=')
   const [leftTime, rightTime] = comparisons.find(({ operator }) => operator.startsWith('>'))?.times ?? []
   const isPlain = equalities.length === conditionCount - 1 && leftTime?.offset === 0 && rightTime?.offset === 0
   if (!isPlain || (type !== 'INNER' && type !== 'LEFT'))
-    throw unsupported('ASOF JOIN must be an inner or left join on equal keys and one condition between timestamps, such as orders.time >= rates.time.')
+    throw unsupported(
+      'ASOF JOIN must be an inner or left join on equal keys and one condition between timestamps, such as orders.time >= rates.time.'
+    )
   // A compacted topic changes rarely and is read to its end first, so it does not hold back the watermark.
   const rightDelay = right.stage.isTable ? 0 : trackTime(right.stage, rightTime.time, isBeforeWatermark)
   const delay = Math.max(trackTime(left.stage, leftTime.time, isBeforeWatermark), rightDelay)
@@ -27,7 +31,7 @@ export function asOfJoin(plan: PlanBuilder, sides: Sides, conditionCount: number
     windows: [],
     origin: left.stage.origin && { ...left.stage.origin, isInOrder: false },
     trackTime: (time) => (time === leftTime.time ? delay : undefined),
-    emit: (needed) => {
+    emit: (needed, later = []) => {
       const arrival = right.stage.origin ? [right.stage.origin.offset] : []
       const rightColumns = columnsOf(right, sides, needed, arrival)
       const leftColumns = columnsOf(left, sides, needed)
@@ -37,10 +41,16 @@ export function asOfJoin(plan: PlanBuilder, sides: Sides, conditionCount: number
       const versions = new State(plan, 'versions', versionKey, rightColumns)
       // Of two versions with the same time, the later record wins.
       const order = arrival.length > 0 ? ` ORDER BY ${arrival.join()} DESC` : ''
-      const added = plan.table(`FROM ${rows} WHERE ${rightTime.time} IS NOT NULL QUALIFY row_number() OVER (${partitionBy(versionKey)}${order}) = 1`)
+      const added = plan.table(
+        `FROM ${rows} WHERE ${rightTime.time} IS NOT NULL QUALIFY row_number() OVER (${partitionBy(versionKey)}${order}) = 1`
+      )
+      plan.check(added, rightColumns, [...equalities.map((equality) => equality.right), ...later])
       versions.write(added)
 
-      const waiting = storeRows(plan, 'waiting_rows', left.stage.emit(leftColumns).rows, leftColumns)
+      const waiting = storeRows(plan, 'waiting_rows', left.stage.emit(leftColumns).rows, leftColumns, [
+        ...equalities.map((equality) => equality.left),
+        ...later
+      ])
       const due = waiting.take(`${leftTime.time} < ${watermark(delay)}`)
       const sameKey = equalities.map((equality) => `${equality.left} = ${equality.right}`).join(' AND ') || 'true'
       const candidates = `(SELECT r.* FROM ${versions.name} r SEMI JOIN ${due} l ON ${sameKey})`

@@ -35,15 +35,21 @@ export function intervalJoin(plan: PlanBuilder, written: Sides): Stage {
       if (time === bound.left) return Math.max(leftDelay, rightDelay + bound.upper)
       return time === bound.right && !isOuter ? Math.max(rightDelay, leftDelay - bound.lower) : undefined
     },
-    emit: (needed) => {
-      const arrivals = (side: Side, time: string): { rows: string; rowId: Id; columns: Id[] } => {
+    emit: (needed, later = []) => {
+      const arrivals = (
+        side: Side,
+        time: string,
+        operand: 'left' | 'right'
+      ): { rows: string; rowId: Id; columns: Id[] } => {
         const columns = columnsOf(side, sides, needed, idsIn(time))
         const { rows } = side.stage.emit(columns)
         const rowId = plan.types.add('UUID')
-        return { rows: plan.table(`SELECT uuid() AS ${rowId}, ${columns.join(', ')} FROM ${rows}`), rowId, columns }
+        const table = plan.table(`SELECT uuid() AS ${rowId}, ${columns.join(', ')} FROM ${rows}`)
+        plan.check(table, columns, [...sides.comparisons.map((comparison) => comparison[operand]), ...later])
+        return { rows: table, rowId, columns }
       }
-      const a = arrivals(left, bound.left)
-      const b = arrivals(right, bound.right)
+      const a = arrivals(left, bound.left, 'left')
+      const b = arrivals(right, bound.right, 'right')
       const lefts = new State(plan, 'left_rows', [a.rowId], a.columns)
       const rights = new State(plan, 'right_rows', [b.rowId], b.columns)
       const inner = { ...sides, type: 'INNER' } as const
@@ -73,8 +79,11 @@ export function intervalJoin(plan: PlanBuilder, written: Sides): Stage {
 /** Finds the time bound in the condition. Otherwise the retention becomes a bound on the records' timestamps. */
 function boundedJoin(plan: PlanBuilder, sides: Sides): { sides: Sides; bound: Bound } {
   const bounds = new Map<string, Bound>()
+  const isWindowBound = (sql: string): boolean =>
+    [...sides.left.stage.windows, ...sides.right.stage.windows].some(({ id }) => id === sql)
   for (const { operator, times } of sides.comparisons) {
-    if (!times) continue
+    // Equal dates are more likely a join key than the event time, and most records would then be rejected as late.
+    if (!times || (operator === '=' && !times.some(({ time }) => isWindowBound(time)))) continue
     const [{ time: left, offset: leftOffset }, { time: right, offset: rightOffset }] = times
     const known = bounds.get(`${left} ${right}`) ?? { left, right, lower: -Infinity, upper: Infinity }
     const difference = leftOffset - rightOffset
@@ -84,9 +93,7 @@ function boundedJoin(plan: PlanBuilder, sides: Sides): { sides: Sides; bound: Bo
       upper: operator.startsWith('<') ? known.upper : Math.min(known.upper, difference)
     })
   }
-  // An equality of two dates is more likely a join key than the event time, so a range is preferred.
-  const finite = [...bounds.values()].filter(({ lower, upper }) => Number.isFinite(upper - lower))
-  const bound = finite.find(({ lower, upper }) => lower < upper) ?? (plan.query.retentionMs === undefined ? finite[0] : undefined)
+  const bound = [...bounds.values()].find(({ lower, upper }) => Number.isFinite(upper - lower))
   if (bound) return { sides, bound }
   const [left, right] = [sides.left.stage.origin?.timestamp, sides.right.stage.origin?.timestamp]
   if (plan.query.retentionMs === undefined || left === undefined || right === undefined)

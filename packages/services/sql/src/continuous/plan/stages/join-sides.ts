@@ -22,7 +22,10 @@ export interface Sides {
 }
 
 export function sidesOf(join: JoinOf, leftStage: Stage, rightStage: Stage): Sides {
-  const [left, right] = [{ stage: leftStage, ids: idsOf(join.left) }, { stage: rightStage, ids: idsOf(join.right) }]
+  const [left, right] = [
+    { stage: leftStage, ids: [...idsOf(join.left), ...originIds(leftStage)] },
+    { stage: rightStage, ids: [...idsOf(join.right), ...originIds(rightStage)] }
+  ]
   const reads = (sql: string, side: Side): boolean => idsIn(sql).length > 0 && readsOnly(sql, side.ids)
   const comparisons = join.conditions
     .flatMap(({ comparison }) => (comparison ? [comparison, turned(comparison)] : []))
@@ -31,22 +34,29 @@ export function sidesOf(join: JoinOf, leftStage: Stage, rightStage: Stage): Side
 }
 
 const turned = ({ operator, left, right, hasSameTypes, times }: Comparison): Comparison => ({
- hasSameTypes,
+  hasSameTypes,
   operator: mirrored[operator],
   left: right,
   right: left,
   ...(times && { times: [times[1], times[0]] })
 })
 
-export const swapped = (sides: Sides): Sides => ({ ...sides, left: sides.right, right: sides.left, comparisons: sides.comparisons.map(turned) })
+export const swapped = (sides: Sides): Sides => ({
+  ...sides,
+  left: sides.right,
+  right: sides.left,
+  comparisons: sides.comparisons.map(turned)
+})
 
 /** The columns that one side must provide. */
 export const columnsOf = (side: Side, { on }: Sides, ...needed: readonly (readonly Id[])[]): Id[] =>
-  within(union(...needed, idsIn(on)), side.ids.concat(originIds(side.stage)))
+  within(union(...needed, idsIn(on)), side.ids)
 
-const originIds = ({ origin }: Stage): Id[] => (origin ? [origin.timestamp, origin.key, origin.partition, origin.offset] : [])
+const originIds = ({ origin }: Stage): Id[] =>
+  origin ? [origin.timestamp, origin.key, origin.partition, origin.offset] : []
 
-export const joinSql = ({ type, on }: Sides, left: string, right: string): string => `(FROM ${left} l ${type} JOIN ${right} r ON ${on})`
+export const joinSql = ({ type, on }: Sides, left: string, right: string): string =>
+  `(FROM ${left} l ${type} JOIN ${right} r ON ${on})`
 
 /** Returns the sets of columns that identify a row of the join, with the shortest first. */
 export function joinKeys(sides: Sides): (readonly Id[])[] {
@@ -56,7 +66,8 @@ export function joinKeys(sides: Sides): (readonly Id[])[] {
   const equalities = sides.comparisons.filter(({ operator }) => operator === '=')
   // Columns of one side that the other side determines add nothing to a key. A comparison that converts a key column
   // does not determine it, because '1' and '01' both equal 1.
-  const determined = (key: 'left' | 'right'): Id[] => equalities.filter((equality) => isId(equality[key]) && equality.hasSameTypes).map((equality) => equality[key])
+  const determined = (key: 'left' | 'right'): Id[] =>
+    equalities.filter((equality) => isId(equality[key]) && equality.hasSameTypes).map((equality) => equality[key])
   return left.stage.keys
     .flatMap((a) =>
       right.stage.keys.flatMap((b) => [

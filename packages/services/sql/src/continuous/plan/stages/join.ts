@@ -13,14 +13,21 @@ export function join(plan: PlanBuilder, sides: Sides): Stage {
   const { type, left, right } = sides
   const windows = sharedWindow(sides)
   if (windows) return windowJoin(plan, sides, windows)
-  if (type === 'FULL') throw unsupported('A FULL JOIN can only be kept current between windows with the same window_end. Use JOIN or LEFT JOIN.')
+  if (type === 'FULL')
+    throw unsupported(
+      'A FULL JOIN can only be kept current between windows with the same window_end. Use JOIN or LEFT JOIN.'
+    )
   if (!left.stage.isUpdating && !right.stage.isUpdating) return intervalJoin(plan, sides)
   if (left.stage.isUpdating && right.stage.isUpdating) return tableJoin(plan, sides)
   if (!(left.stage.isUpdating ? left : right).stage.isTable)
-    throw unsupported('A stream cannot be joined with a running aggregate of a stream, because each change would alter rows that were already written. Create a view for the aggregate, and join that view to look up its current rows.')
+    throw unsupported(
+      'A stream cannot be joined with a running aggregate of a stream, because each change would alter rows that were already written. Create a view for the aggregate, and join that view to look up its current rows.'
+    )
   if (right.stage.isUpdating) return lookupJoin(plan, sides)
   if (type === 'INNER') return lookupJoin(plan, swapped(sides))
-  throw unsupported('This join keeps the rows of a table that no record of a stream matches, but a match may still arrive. Put the stream on the left side.')
+  throw unsupported(
+    'This join keeps the rows of a table that no record of a stream matches, but a match may still arrive. Put the stream on the left side.'
+  )
 }
 
 /** Each record sees the table as it is in that step. A later change of the table does not alter the result. */
@@ -29,9 +36,10 @@ function lookupJoin(plan: PlanBuilder, sides: Sides): Stage {
   const stream = left.stage
   return {
     ...stream,
-    keys: joinKeys(sides),
+    // A row of the table may match different records over time, so its key alone identifies nothing.
+    keys: joinKeys(sides).filter((key) => stream.keys.some((own) => own.every((id) => key.includes(id)))),
     origin: stream.origin && { ...stream.origin, isInOrder: false },
-    trackTime: (time, isLate) => (readsOnly(time, columnsOf(left, sides, left.ids, stream.origin ? [stream.origin.timestamp] : [])) ? stream.trackTime(time, isLate) : undefined),
+    trackTime: (time, isLate) => (readsOnly(time, left.ids) ? stream.trackTime(time, isLate) : undefined),
     emit: (needed) => {
       const { snapshot } = right.stage.emit(columnsOf(right, sides, needed))
       const { rows } = stream.emit(columnsOf(left, sides, needed))
@@ -63,7 +71,10 @@ function tableJoin(plan: PlanBuilder, sides: Sides): Stage {
       )
       const joined = joinSql(sides, matching(a.snapshot, touched, leftKey), b.snapshot)
       plan.shapes.add('join of tables')
-      return state.replace(state.read(touched, leftKey), `SELECT ${['*', ...constant.map((id) => `true AS ${id}`)].join(', ')} FROM ${joined}`)
+      return state.replace(
+        state.read(touched, leftKey),
+        `SELECT ${['*', ...constant.map((id) => `true AS ${id}`)].join(', ')} FROM ${joined}`
+      )
     }
   }
 }
@@ -83,16 +94,20 @@ function windowJoin(plan: PlanBuilder, sides: Sides, [a, b]: [WindowColumn, Wind
   const left = untilClosed(plan, sides.left.stage, a)
   const right = untilClosed(plan, sides.right.stage, b)
   // The bounds of a side that may be padded with NULL no longer identify a window.
-  const windows = [...(sides.type === 'FULL' ? [] : boundsOf(left, a)), ...(sides.type === 'INNER' ? boundsOf(right, b) : [])]
+  const windows = [
+    ...(sides.type === 'FULL' ? [] : boundsOf(left, a)),
+    ...(sides.type === 'INNER' ? boundsOf(right, b) : [])
+  ]
   return {
     ...closed(windows),
     isUpdating: false,
     isTable: false,
     keys: joinKeys(sides),
     origin: undefined,
-    emit: (needed) => {
-      const first = left.emit(columnsOf(sides.left, sides, needed))
-      const second = right.emit(columnsOf(sides.right, sides, needed))
+    emit: (needed, later = []) => {
+      const evaluated = [...sides.comparisons.flatMap((comparison) => [comparison.left, comparison.right]), ...later]
+      const first = left.emit(columnsOf(sides.left, sides, needed), evaluated)
+      const second = right.emit(columnsOf(sides.right, sides, needed), evaluated)
       plan.shapes.add('join of windows')
       return appended(joinSql(sides, first.rows, second.rows))
     }

@@ -1,7 +1,7 @@
 import { idsIn } from '../../../syntax/analysis/ids.ts'
 import type { AggregateCall, Id } from '../../../syntax/analysis/relation.ts'
 import type { PlanBuilder } from '../builder.ts'
-import { changes, groupBy, list, notMatching, sameValues } from '../fragments.ts'
+import { changes, groupBy, notMatching, onlyIf, sameValues } from '../fragments.ts'
 import { appended, type Flow, mapFlow, type Stage, union, type WindowColumn } from '../stage.ts'
 import { State } from '../state.ts'
 import { needsDistinctValues, type Part, splitAggregate } from './partials.ts'
@@ -20,12 +20,19 @@ export interface Merging {
 export function mergeAggregates(plan: PlanBuilder, input: Stage, merging: Merging): Flow {
   const { groups, calls, window, emits } = merging
   const distinct = calls.filter(needsDistinctValues)
-  const flow = input.emit(union(groups, idsIn(...calls.map(({ sql }) => sql))))
+  const flow = input.emit(union(groups, idsIn(...calls.map(({ sql }) => sql))), operandsOf(calls))
   const rows = distinct.length > 0 ? plan.table(`FROM ${flow.rows}`) : flow.rows
 
   const sources = [{ rows, calls: calls.filter((call) => !distinct.includes(call)) }]
   for (const value of new Set(distinct.map(({ operands }) => operands[0]?.sql)))
-    sources.push(unseenValues(plan, rows, merging, distinct.filter(({ operands }) => operands[0]?.sql === value)))
+    sources.push(
+      unseenValues(
+        plan,
+        rows,
+        merging,
+        distinct.filter(({ operands }) => operands[0]?.sql === value)
+      )
+    )
   const parts: Part[] = []
   const results: string[] = []
   const partials = sources.map((source) => {
@@ -41,12 +48,17 @@ export function mergeAggregates(plan: PlanBuilder, input: Stage, merging: Mergin
   })
 
   const key = keyOf(plan, groups)
-  const state = new State(plan, 'groups', key.ids, parts.map(({ id }) => id))
+  const state = new State(
+    plan,
+    'groups',
+    key.ids,
+    parts.map(({ id }) => id)
+  )
   const fresh = plan.table(partials.join(' UNION ALL BY NAME '))
   const before = state.read(fresh, groups)
   const after = plan.table(
-    `SELECT ${list([...key.items, ...parts.map(({ id, merge }) => `${merge} AS ${id}`)])}
-    FROM (FROM ${before} UNION ALL BY NAME FROM ${fresh})${parts.length > 0 ? groupBy(groups) : ' GROUP BY ALL'}`
+    `SELECT ${[...key.items, ...parts.map(({ id, merge }) => `${merge} AS ${id}`)].join(', ')}, count(*) AS __count
+    FROM (FROM ${before} UNION ALL BY NAME FROM ${fresh})${groupBy(groups)}`
   )
   const added = notMatching(after, before, groups)
   if (parts.length > 0) state.write(after)
@@ -59,6 +71,13 @@ export function mergeAggregates(plan: PlanBuilder, input: Stage, merging: Mergin
   return mapFlow({ rows: changes(state.columns, before, after), snapshot: state.name }, finish)
 }
 
+/** The expressions that aggregates evaluate for each row. */
+export const operandsOf = (calls: readonly AggregateCall[]): string[] =>
+  calls.flatMap(({ operands, filter }) => {
+    const values = operands.map(({ sql }) => sql)
+    return filter === undefined ? values : [filter, ...onlyIf(filter, values)]
+  })
+
 /** A state table needs a key column, so the only group of a query without GROUP BY gets a constant one. */
 export function keyOf(plan: PlanBuilder, groups: readonly Id[]): { ids: readonly Id[]; items: readonly string[] } {
   if (groups.length > 0) return { ids: groups, items: groups }
@@ -70,14 +89,29 @@ export function keyOf(plan: PlanBuilder, groups: readonly Id[]): { ids: readonly
  * Stores the values that DISTINCT aggregates of one expression have seen, with a flag for each FILTER. Returns the
  * values that are new in this step, and the aggregates rewritten to read them.
  */
-function unseenValues(plan: PlanBuilder, rows: string, { groups, window }: Merging, calls: readonly AggregateCall[]): { rows: string; calls: AggregateCall[] } {
+function unseenValues(
+  plan: PlanBuilder,
+  rows: string,
+  { groups, window }: Merging,
+  calls: readonly AggregateCall[]
+): { rows: string; calls: AggregateCall[] } {
   const { sql, type } = calls[0]?.operands[0] ?? { sql: '', type: '' }
   const value = plan.types.add(type)
-  const flags = [...new Set(calls.map(({ filter }) => filter))].map((filter) => ({ filter, id: plan.types.add('BOOLEAN') }))
+  const flags = [...new Set(calls.map(({ filter }) => filter))].map((filter) => ({
+    filter,
+    id: plan.types.add('BOOLEAN')
+  }))
   const key = [...groups, value]
-  const state = new State(plan, 'distinct', key, flags.map(({ id }) => id))
+  const state = new State(
+    plan,
+    'distinct',
+    key,
+    flags.map(({ id }) => id)
+  )
   const seen = flags.map(({ id, filter = 'true' }) => `count(*) FILTER (${filter}) > 0 AS ${id}`)
-  const merged = flags.map(({ id }) => `a.${id} OR b.${id} IS TRUE AS ${id}, a.${id} AND b.${id} IS NOT TRUE AS new${id}`)
+  const merged = flags.map(
+    ({ id }) => `a.${id} OR b.${id} IS TRUE AS ${id}, a.${id} AND b.${id} IS NOT TRUE AS new${id}`
+  )
   // As in SQL, the value is not computed for a row that no FILTER accepts.
   const accepted = flags.map(({ filter = 'true' }) => `(${filter})`).join(' OR ')
   const unseen = plan.table(
@@ -90,5 +124,8 @@ function unseenValues(plan: PlanBuilder, rows: string, { groups, window }: Mergi
   else state.insert(unseen)
   if (window) state.delete(hasClosed(window))
   const flagOf = (call: AggregateCall): string => `new${flags.find(({ filter }) => filter === call.filter)?.id}`
-  return { rows: unseen, calls: calls.map((call) => ({ ...call, operands: [{ sql: value, type }], filter: flagOf(call) })) }
+  return {
+    rows: unseen,
+    calls: calls.map((call) => ({ ...call, operands: [{ sql: value, type }], filter: flagOf(call) }))
+  }
 }

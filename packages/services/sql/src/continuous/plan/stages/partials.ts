@@ -17,19 +17,24 @@ export interface Mergeable {
 }
 
 const summed = new Set(['count', 'count_star', 'count_if', 'countif', 'sum'])
-const selfMerging = new Set('min max bool_and bool_or bit_and bit_or bit_xor any_value product fsum kahan_sum sumkahan'.split(' '))
+const selfMerging = new Set(
+  'min max bool_and bool_or bit_and bit_or bit_xor any_value product fsum kahan_sum sumkahan'.split(' ')
+)
 const extremes = new Map([
   ...['arg_max', 'argmax', 'max_by', 'arg_max_null'].map((name) => [name, 'max'] as const),
   ...['arg_min', 'argmin', 'min_by', 'arg_min_null'].map((name) => [name, 'min'] as const)
 ])
 const spreads = new Set(['var_pop', 'var_samp', 'variance', 'stddev', 'stddev_pop', 'stddev_samp'])
 
-export const MERGEABLE_NAMES = 'count, sum, min, max, avg, stddev, variance, arg_min, arg_max, any_value, bool_and and bool_or'
+export const MERGEABLE_NAMES =
+  'count, sum, min, max, avg, stddev, variance, arg_min, arg_max, any_value, bool_and and bool_or'
 
-const isNumber = (type = ''): boolean => /^(?:U?(?:TINY|SMALL|BIG|HUGE)INT|U?INTEGER|FLOAT|DOUBLE|DECIMAL\([\d, ]+\))$/.test(type)
+const isNumber = (type = ''): boolean =>
+  /^(?:U?(?:TINY|SMALL|BIG|HUGE)INT|U?INTEGER|FLOAT|DOUBLE|DECIMAL\([\d, ]+\))$/.test(type)
 
 /** DISTINCT does not change the smallest or largest value. */
-export const needsDistinctValues = ({ name, isDistinct }: AggregateCall): boolean => isDistinct && name !== 'min' && name !== 'max'
+export const needsDistinctValues = ({ name, isDistinct }: AggregateCall): boolean =>
+  isDistinct && name !== 'min' && name !== 'max'
 
 export function isMergeable(call: AggregateCall): boolean {
   const { name, operands } = call

@@ -1,29 +1,47 @@
 import { idsIn, isId, substitute } from '../../../syntax/analysis/ids.ts'
 import { type Computed, type Condition, type Id, type Union, unsupported } from '../../../syntax/analysis/relation.ts'
 import type { PlanBuilder } from '../builder.ts'
-import { list } from '../fragments.ts'
+import { list, onlyIf } from '../fragments.ts'
 import { appended, mapFlow, type Stage, union, without } from '../stage.ts'
 
 export function filter(plan: PlanBuilder, input: Stage, { sql, comparison }: Condition): Stage {
   // After `rank = 1`, the rank is not needed to identify a row.
-  const fixed = comparison?.operator === '=' && isId(comparison.left) && plan.types.of(comparison.left) === 'BIGINT' && /^\d+$/.test(comparison.right) ? [comparison.left] : []
+  const fixed =
+    comparison?.operator === '=' &&
+    isId(comparison.left) &&
+    plan.types.of(comparison.left) === 'BIGINT' &&
+    /^\d+$/.test(comparison.right)
+      ? [comparison.left]
+      : []
   return {
     ...input,
-    keys: [...input.keys, ...input.keys.filter((key) => key.some((id) => fixed.includes(id))).map((key) => without(key, fixed))],
-    emit: (needed) => mapFlow(input.emit(union(needed, idsIn(sql))), (from) => `FROM ${from} WHERE ${sql}`)
+    keys: [
+      ...input.keys,
+      ...input.keys.filter((key) => key.some((id) => fixed.includes(id))).map((key) => without(key, fixed))
+    ],
+    emit: (needed, later = []) =>
+      mapFlow(
+        input.emit(union(needed, idsIn(sql)), [sql, ...onlyIf(sql, later)]),
+        (from) => `FROM ${from} WHERE ${sql}`
+      )
   }
 }
 
 export function extend(input: Stage, items: readonly Computed[]): Stage {
   const unnested = items.filter(({ unnests }) => unnests).flatMap(({ ids }) => ids)
   if (unnested.length > 0 && input.isUpdating)
-    throw unsupported('A continuous query cannot unnest a table or an aggregate, because the resulting rows have no key. Unnest a stream, such as history(topic).')
+    throw unsupported(
+      'A continuous query cannot unnest a table or an aggregate, because the resulting rows have no key. Unnest a stream, such as history(topic).'
+    )
   return {
     ...withColumns(input, items),
     keys: unnested.length > 0 ? [] : input.keys,
     trackTime: (time, isLate) => {
       if (idsIn(time).some((id) => unnested.includes(id))) return undefined
-      return input.trackTime(substitute(time, (id) => items.find(({ ids }) => ids.includes(id))?.sql), isLate)
+      return input.trackTime(
+        substitute(time, (id) => items.find(({ ids }) => ids.includes(id))?.sql),
+        isLate
+      )
     }
   }
 }
@@ -32,20 +50,28 @@ export function extend(input: Stage, items: readonly Computed[]): Stage {
 export function withColumns(input: Stage, items: readonly Computed[]): Stage {
   return {
     ...input,
-    emit: (needed) => {
+    emit: (needed, later = []) => {
       const used = items.filter(({ ids, unnests }) => unnests || ids.some((id) => needed.includes(id)))
       const added = used.flatMap(({ ids }) => ids)
-      const flow = input.emit(union(without(needed, added), idsIn(...used.map(({ sql }) => sql))))
+      const scalars = used.filter(({ unnests }) => !unnests)
+      const inlined = later.map((sql) => substitute(sql, (id) => scalars.find(({ ids }) => ids.includes(id))?.sql))
+      const columns = union(without(needed, added), idsIn(...used.map(({ sql }) => sql)))
+      const flow = input.emit(columns, [...scalars.map(({ sql }) => sql), ...inlined])
       if (used.length === 0) return flow
       // The names are given by position, because `unnest` of a struct ignores an alias.
-      return mapFlow(flow, (from) => `FROM (SELECT ${used.map(({ sql }) => sql).join(', ')}, * FROM ${from}) t(${added.join(', ')})`)
+      return mapFlow(
+        flow,
+        (from) => `FROM (SELECT ${used.map(({ sql }) => sql).join(', ')}, * FROM ${from}) t(${added.join(', ')})`
+      )
     }
   }
 }
 
 export function unionAll(plan: PlanBuilder, { ids, branches }: Union, inputs: readonly Stage[]): Stage {
   if (inputs.some(({ isUpdating }) => isUpdating))
-    throw unsupported('UNION can only combine streams, but one side is a table or an aggregate. Write both sides to topics, and combine those with history(topic).')
+    throw unsupported(
+      'UNION can only combine streams, but one side is a table or an aggregate. Write both sides to topics, and combine those with history(topic).'
+    )
   const origin = {
     timestamp: plan.types.add('TIMESTAMP'),
     key: plan.types.add('VARCHAR'),
@@ -54,7 +80,8 @@ export function unionAll(plan: PlanBuilder, { ids, branches }: Union, inputs: re
   }
   const sides = inputs.map((input, index) => {
     const values = new Map<Id, string | undefined>(ids.map((id, column) => [id, branches[index]?.values[column]]))
-    for (const name of ['timestamp', 'key', 'partition', 'offset'] as const) values.set(origin[name], input.origin?.[name])
+    for (const name of ['timestamp', 'key', 'partition', 'offset'] as const)
+      values.set(origin[name], input.origin?.[name])
     return { input, valueOf: (id: Id) => values.get(id) ?? `NULL::${plan.types.of(id)}` }
   })
   return {

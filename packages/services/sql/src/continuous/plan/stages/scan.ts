@@ -22,7 +22,12 @@ const select = (scan: Scan, input: Input, ids: readonly Id[]): string =>
 /** Every record is a row. With the role `table`, these include tombstones, and no record is late. */
 export function recordsOf(plan: PlanBuilder, scan: Scan, role: Input['role']): Stage {
   const input = plan.inputs.of(scan.table, role)
-  const [timestamp, key, partition, offset] = [idOf(scan, '_timestamp'), idOf(scan, '_key'), idOf(scan, '_partition'), idOf(scan, '_offset')]
+  const [timestamp, key, partition, offset] = [
+    idOf(scan, '_timestamp'),
+    idOf(scan, '_key'),
+    idOf(scan, '_partition'),
+    idOf(scan, '_offset')
+  ]
   return {
     isUpdating: false,
     isTable: role === 'table',

@@ -18,8 +18,11 @@ export function windowFunction(plan: PlanBuilder, input: Stage, over: Over): Sta
       ...closed(boundsOf(source, window)),
       keys,
       origin: source.origin && { ...source.origin, isInOrder: false },
-      emit: (needed) => {
-        const flow = source.emit(union(without(needed, [id]), idsIn(over.sql)))
+      emit: (needed, later = []) => {
+        const flow = source.emit(union(without(needed, [id]), idsIn(over.sql)), [
+          ...over.orders.map(({ value }) => value),
+          ...later
+        ])
         plan.shapes.add('window function')
         return mapFlow(flow, (from) => `SELECT *, ${over.sql} AS ${id} FROM ${from}`)
       }
@@ -76,10 +79,15 @@ function topRows(plan: PlanBuilder, input: Stage, { id, partition, orders }: Ove
       const rows = input.isUpdating ? flow.rows : plan.table(`FROM ${flow.rows}`)
       const before = state.read(rows, partition)
       // In a stream, a row that has left the top can never return, so the stored rows are the only old candidates.
-      const candidates = input.isUpdating ? matching(flow.snapshot, rows, partition) : `(FROM ${before} UNION ALL BY NAME FROM ${rows})`
+      const candidates = input.isUpdating
+        ? matching(flow.snapshot, rows, partition)
+        : `(FROM ${before} UNION ALL BY NAME FROM ${rows})`
       const rank = `row_number() OVER (${partitionBy(partition)}${order.length > 0 ? ` ORDER BY ${order.join(', ')}` : ''})`
       plan.shapes.add(`top ${limit}`)
-      return state.replace(before, `FROM (SELECT ${[...columns, `${rank} AS ${id}`].join(', ')} FROM ${candidates}) WHERE ${id} <= ${limit}`)
+      return state.replace(
+        before,
+        `FROM (SELECT ${[...columns, `${rank} AS ${id}`].join(', ')} FROM ${candidates}) WHERE ${id} <= ${limit}`
+      )
     }
   }
 }

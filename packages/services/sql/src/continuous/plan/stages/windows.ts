@@ -2,7 +2,7 @@ import { idsIn } from '../../../syntax/analysis/ids.ts'
 import { type Id, unsupported, type Windows } from '../../../syntax/analysis/relation.ts'
 import { type FixedWindowSpec, firstWindowStart, plus, sessionsOf, windowStarts } from '../../../syntax/window-sql.ts'
 import type { PlanBuilder } from '../builder.ts'
-import { isBeforeWatermark, matching, PREVIOUS_WATERMARK, watermark } from '../fragments.ts'
+import { groupBy, isBeforeWatermark, matching, PREVIOUS_WATERMARK, sameValues, watermark } from '../fragments.ts'
 import { appended, type LateRule, type Stage, union, type WindowColumn, without } from '../stage.ts'
 import { State } from '../state.ts'
 import { extend, filter, withColumns } from './row-by-row.ts'
@@ -16,11 +16,22 @@ export function trackTime(input: Stage, time: string, isLate: LateRule): number 
 }
 
 /** Adds the bounds of tumbling or hopping windows. This needs no state until a later stage waits for their end. */
-export function fixedWindows(plan: PlanBuilder, input: Stage, { time, start, end }: Windows, spec: FixedWindowSpec): Stage {
+export function fixedWindows(
+  plan: PlanBuilder,
+  input: Stage,
+  { time, start, end }: Windows,
+  spec: FixedWindowSpec
+): Stage {
   const timed = filter(plan, input, { sql: `isfinite(${time})` })
   const started = withColumns(timed, [{ ids: [start], sql: windowStarts(spec, time), unnests: spec.kind === 'hop' }])
   const stage = extend(started, [{ ids: [end], sql: plus(start, spec.size) }])
-  const keys = spec.kind === 'hop' ? input.keys.flatMap((key) => [[...key, start], [...key, end]]) : input.keys
+  const keys =
+    spec.kind === 'hop'
+      ? input.keys.flatMap((key) => [
+          [...key, start],
+          [...key, end]
+        ])
+      : input.keys
   if (input.isUpdating) return { ...stage, keys }
   const track = (): number => {
     plan.shapes.add(spec.kind === 'hop' ? 'hopping windows' : 'tumbling windows')
@@ -30,12 +41,19 @@ export function fixedWindows(plan: PlanBuilder, input: Stage, { time, start, end
     { id: start, twin: end, toEnd: spec.size, isClosed: false, track },
     { id: end, twin: start, toEnd: 0, isClosed: false, track }
   ]
-  return { ...stage, keys, windows, trackTime: (sql, isLate) => (idsIn(sql).some((id) => id === start || id === end) ? undefined : input.trackTime(sql, isLate)) }
+  return {
+    ...stage,
+    keys,
+    windows,
+    trackTime: (sql, isLate) =>
+      idsIn(sql).some((id) => id === start || id === end) ? undefined : input.trackTime(sql, isLate)
+  }
 }
 
 /** Keeps the rows of each session until no record can extend it. */
 export function sessions(plan: PlanBuilder, input: Stage, { time, keys, start, end }: Windows, gap: number): Stage {
-  if (input.isUpdating) throw unsupported('session needs a stream, but its table is compacted or aggregated. Use history(topic).')
+  if (input.isUpdating)
+    throw unsupported('session needs a stream, but its table is compacted or aggregated. Use history(topic).')
   const delay = trackTime(input, time, isBeforeWatermark)
   const common = { sessionKeys: keys, isClosed: true, track: () => delay }
   const windows = [
@@ -46,14 +64,31 @@ export function sessions(plan: PlanBuilder, input: Stage, { time, keys, start, e
     ...input,
     ...closed(windows),
     origin: input.origin && { ...input.origin, isInOrder: false },
-    emit: (needed) => {
+    emit: (needed, later = []) => {
       const columns = union(without(needed, [start, end]), keys, [time])
-      const state = storeRows(plan, 'session_rows', `(FROM ${input.emit(columns).rows} WHERE isfinite(${time}))`, columns)
+      const state = storeRows(
+        plan,
+        'session_rows',
+        `(FROM ${input.emit(columns).rows} WHERE isfinite(${time}))`,
+        columns,
+        later
+      )
       // Only a key with a row whose gap the watermark has just passed can have a session that closes now.
       const gapEnd = plus(time, gap + delay)
       const due = `(FROM ${state.name} WHERE ${gapEnd} < ${watermark(0)} AND ${gapEnd} >= ${PREVIOUS_WATERMARK})`
-      const all = sessionsOf(matching(state.name, due, keys), gap, { time, keys, start, end })
-      const rows = plan.table(`FROM (${all}) WHERE ${end} < ${watermark(delay)}`)
+      // Rows in the same slice of one gap share a session. So only the first and last time of each slice are sorted,
+      // which keeps a step cheap while a long session is open.
+      const slice = `${firstWindowStart({ kind: 'tumble', size: gap }, time)} AS __slice`
+      const sliceKey = [...keys, '__slice']
+      const edges = `(SELECT ${[...keys, slice].join(', ')}, unnest(list_distinct([min(${time}), max(${time})])) AS __edge
+        FROM ${matching(state.name, due, keys)}${groupBy(sliceKey)})`
+      const all = sessionsOf(edges, gap, { time: '__edge', keys, start, end })
+      const ended = plan.table(
+        `SELECT DISTINCT ${sliceKey.join(', ')}, ${start}, ${end} FROM (${all}) WHERE ${end} < ${watermark(delay)}`
+      )
+      const rows = plan.table(
+        `SELECT a.* EXCLUDE (__slice), ${start}, ${end} FROM (SELECT *, ${slice} FROM ${state.name}) a JOIN ${ended} b ON ${sameValues(sliceKey)}`
+      )
       state.remove(rows)
       plan.shapes.add('session windows')
       return appended(rows)
@@ -62,17 +97,26 @@ export function sessions(plan: PlanBuilder, input: Stage, { time, keys, start, e
 }
 
 /** Declares a state table for rows that have no key of their own, and adds `rows` to it. */
-export function storeRows(plan: PlanBuilder, purpose: string, rows: string, columns: readonly Id[]): State {
+export function storeRows(
+  plan: PlanBuilder,
+  purpose: string,
+  rows: string,
+  columns: readonly Id[],
+  later: readonly string[]
+): State {
   const rowId = plan.types.add('UUID')
   const state = new State(plan, purpose, [rowId], columns)
-  state.insert(plan.table(`SELECT uuid() AS ${rowId}, ${columns.join(', ')} FROM ${rows}`))
+  const arrivals = plan.table(`SELECT uuid() AS ${rowId}, ${columns.join(', ')} FROM ${rows}`)
+  plan.check(arrivals, columns, later)
+  state.insert(arrivals)
   return state
 }
 
 /** Returns the window that rows share if they agree in `columns`. */
 export const windowAmong = (stage: Stage, columns: readonly Id[]): WindowColumn | undefined =>
   stage.windows.find(
-    ({ id, toEnd, sessionKeys }) => columns.includes(id) && (toEnd !== undefined || sessionKeys?.every((key) => columns.includes(key)))
+    ({ id, toEnd, sessionKeys }) =>
+      columns.includes(id) && (toEnd !== undefined || sessionKeys?.every((key) => columns.includes(key)))
   )
 
 /** The condition under which the tumbling or hopping window of a row has closed. */
@@ -99,9 +143,9 @@ export function untilClosed(plan: PlanBuilder, input: Stage, window: WindowColum
     ...input,
     ...closed(boundsOf(input, window)),
     origin: input.origin && { ...input.origin, isInOrder: false },
-    emit: (needed) => {
+    emit: (needed, later = []) => {
       const columns = union(needed, [window.id])
-      const state = storeRows(plan, 'window_rows', input.emit(columns).rows, columns)
+      const state = storeRows(plan, 'window_rows', input.emit(columns).rows, columns, later)
       return appended(state.take(hasClosed(window)))
     }
   }
@@ -109,8 +153,8 @@ export function untilClosed(plan: PlanBuilder, input: Stage, window: WindowColum
 
 /** Either bound identifies a tumbling or hopping window, so a key needs only one of them. */
 export function keysWithOneBound(stage: Stage, key: readonly Id[]): (readonly Id[])[] {
-  const redundant = stage.windows.filter(
-    ({ id, twin, sessionKeys = [] }) => [id, twin, ...sessionKeys].every((column) => key.includes(column))
+  const redundant = stage.windows.filter(({ id, twin, sessionKeys = [] }) =>
+    [id, twin, ...sessionKeys].every((column) => key.includes(column))
   )
   return [key, ...redundant.toReversed().map(({ id }) => without(key, [id]))]
 }

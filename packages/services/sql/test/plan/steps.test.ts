@@ -1,0 +1,141 @@
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { planQuery, referencedTopics } from '../../src/continuous/plan/plan-query.ts'
+import type { QueryText } from '../../src/continuous/plan/plan.ts'
+import { DuckDatabase } from '../../src/io/duckdb.ts'
+import { PlanRunner } from './harness.ts'
+import { table, tables } from './tables.ts'
+
+let db: DuckDatabase
+beforeAll(async () => {
+  db = await DuckDatabase.open()
+})
+afterAll(() => db.close())
+
+/** A record whose `g` is null is a tombstone. Its key is `k`. */
+type Row = readonly [topic: string, k: number, second: number, g: string | null, partition?: number]
+
+async function start(kind: QueryText['kind'], select: string) {
+  const runner = new PlanRunner(db, await planQuery(db, { kind, select }, tables), kind)
+  await runner.start()
+  let offset = 0
+  const step = async (watermark: number, ...rows: Row[]): Promise<unknown[]> => {
+    const values = [['', 0, 0, ''] as Row, ...rows].map(
+      ([topic, k, second, g, partition = 0]) =>
+        `('${topic}', ${k}, ${second}, ${g === null ? 'NULL' : `'${g}'`}, ${partition}, ${offset++})`
+    )
+    await runner.step(
+      (
+        input
+      ) => `SELECT k::BIGINT AS k, g, epoch_ms(s * 1000) AS t, t AS _timestamp, k::VARCHAR AS _key, g AS _value, _partition, _offset
+        FROM (VALUES ${values.join()}) v(topic, k, s, g, _partition, _offset) WHERE topic = '${input.table.topic}'`,
+      `epoch_ms(${watermark * 1000})`
+    )
+    return runner.results.map((row) => JSON.parse(row) as unknown)
+  }
+  return { step, stateRows: () => runner.stateRows() }
+}
+
+const perWindow =
+  'SELECT second(window_start) AS s, count(*) AS n, window_start FROM tumble(a, t, INTERVAL 10 SECONDS) GROUP BY window_start'
+const window = (second: number, count: number): unknown[] => [second, count, expect.any(String)]
+
+test('a stream writes a window when the watermark reaches its end, and only then rejects its records', async () => {
+  const { step, stateRows } = await start('stream', perWindow)
+  expect(await step(9, ['a', 1, 8, 'x'], ['a', 1, 10, 'x'])).toEqual([])
+  expect(await step(10, ['a', 1, 0, 'x'])).toEqual([window(0, 2)])
+  expect(await step(11, ['a', 1, 9, 'late'])).toEqual([window(0, 2)])
+  expect(await stateRows()).toBe(1)
+})
+
+test('a view shows an open window, and keeps its row after the window has left the state', async () => {
+  const { step, stateRows } = await start('view', perWindow)
+  expect(await step(0, ['a', 1, 8, 'x'])).toEqual([window(0, 1)])
+  expect(await step(10, ['a', 1, 9, 'x'])).toEqual([window(0, 2)])
+  expect(await stateRows()).toBe(0)
+})
+
+test('a record exactly one gap after a session extends it', async () => {
+  const { step } = await start(
+    'stream',
+    'SELECT second(window_end) AS e, count(*) AS n FROM session(a, t, INTERVAL 5 SECONDS) GROUP BY window_end'
+  )
+  expect(await step(6, ['a', 1, 1, 'x'])).toEqual([])
+  expect(await step(12, ['a', 1, 6, 'x'], ['a', 1, 12, 'x'])).toEqual([[11, 2]])
+})
+
+test('a lookup sees the current row, including one from the same step', async () => {
+  const { step } = await start('stream', 'SELECT a.g, c.g AS found FROM a LEFT JOIN c USING (k)')
+  await step(0, ['a', 1, 0, 'p'], ['c', 1, 5, 'old'])
+  await step(0, ['c', 1, 6, 'new'], ['a', 1, 0, 'q'])
+  expect(await step(0, ['c', 1, 7, null], ['a', 1, 0, 'r'])).toEqual([
+    ['p', 'old'],
+    ['q', 'new'],
+    ['r', null]
+  ])
+})
+
+test('ASOF JOIN waits for a version that arrives after the record, ignores newer ones, and drops older ones', async () => {
+  const { step, stateRows } = await start('stream', 'SELECT c.g FROM a ASOF JOIN history(c) c USING (k, t)')
+  expect(await step(3, ['c', 1, 1, 'old'], ['a', 1, 5, 'x'])).toEqual([])
+  expect(await step(9, ['c', 1, 4, 'valid'], ['c', 1, 6, 'newer'])).toEqual([['valid']])
+  expect(await stateRows()).toBe(1)
+})
+
+test('a row that leaves a filter is deleted', async () => {
+  const { step } = await start('view', "SELECT g FROM c WHERE g <> 'done'")
+  expect(await step(0, ['c', 1, 0, 'open'], ['c', 2, 0, 'done'])).toEqual([['1', 'open']])
+  expect(await step(0, ['c', 1, 1, 'done'])).toEqual([])
+})
+
+test('for a key in several partitions the newest record wins, and within a partition the last', async () => {
+  const { step } = await start('view', 'SELECT g FROM c')
+  await step(0, ['c', 1, 5, null, 1], ['c', 2, 5, 'first', 1], ['c', 3, 5, 'newest', 1])
+  expect(await step(0, ['c', 1, 2, 'deleted', 0], ['c', 2, 1, 'last', 1], ['c', 3, 4, 'older', 0])).toEqual([
+    ['2', 'last'],
+    ['3', 'newest']
+  ])
+})
+
+test('of two records with the same time, the later one is the last of its key', async () => {
+  const { step } = await start('view', 'SELECT DISTINCT ON (k) k, g FROM a ORDER BY t DESC')
+  await step(0, ['a', 1, 5, 'first'])
+  expect(await step(0, ['a', 1, 5, 'second'], ['a', 1, 4, 'older'])).toEqual([[1, 'second']])
+})
+
+test.each([
+  "SELECT sum(g::INT) FROM session(a, t, INTERVAL 5 SECONDS) WHERE g <> 'skipped' GROUP BY window_end",
+  "SELECT median(g::INT) FILTER (g <> 'skipped') FROM tumble(a, t, INTERVAL 9 SECONDS) GROUP BY window_end",
+  "SELECT a.g::INT FROM a LEFT JOIN b ON b.t BETWEEN a.t AND a.t + INTERVAL 5 SECONDS WHERE a.g <> 'skipped'",
+  "SELECT a.g::INT FROM a ASOF LEFT JOIN b USING (t) WHERE a.g <> 'skipped'"
+])('an expression fails in the step of its record, not when the row is released: %s', async (select) => {
+  const { step } = await start('stream', select)
+  expect(await step(0, ['a', 1, 5, '7'], ['a', 1, 5, 'skipped'])).toEqual([])
+  await expect(step(0, ['a', 1, 5, 'seven'])).rejects.toThrow('seven')
+})
+
+test('a plan reads only the columns that the query needs', async () => {
+  const select = 'SELECT g, count(*) FROM (SELECT *, v + 1 AS unused FROM a) WHERE k > 0 GROUP BY g'
+  const { inputs } = await planQuery(db, { kind: 'view', select }, tables)
+  expect(inputs.map(({ columns }) => columns.map(({ name }) => name))).toEqual([
+    ['k', 'g', '_partition', '_offset', '_timestamp']
+  ])
+})
+
+test('names of topics and columns may equal those that a plan uses', async () => {
+  const own = new Map([
+    table('step_times', { previous_watermark: 'TIMESTAMP', __c0: 'BIGINT', __old: 'BIGINT', 'a "b': 'BIGINT' })
+  ])
+  const select = `SELECT window_end, sum(__c0 + __old) AS watermark, max("a ""b") AS __count
+    FROM tumble(step_times, previous_watermark, INTERVAL 1 SECOND) work_0 GROUP BY ALL`
+  const runner = new PlanRunner(db, await planQuery(db, { kind: 'view', select }, own), 'view')
+  await runner.start()
+  const record = `SELECT epoch_ms(0) AS previous_watermark, 1 AS __c0, 2 AS __old, 4 AS "a ""b", 0 AS _partition, 0 AS _offset, epoch_ms(0) AS _timestamp`
+  await runner.step(() => record, 'epoch_ms(0)')
+  expect(runner.results).toEqual(['["1970-01-01 00:00:01",3,4]'])
+})
+
+test('referencedTopics looks into windows and subqueries, and skips common tables', async () => {
+  const select = `WITH w AS (FROM "web-clicks") FROM tumble(w, t, INTERVAL 1 HOUR), latest(shop.users),
+    hop((FROM session(history(c), t, INTERVAL 1 HOUR)), t, INTERVAL 1 HOUR, INTERVAL 2 HOURS)`
+  expect((await referencedTopics(db, select)).sort()).toEqual(['c', 'shop.users', 'web-clicks'])
+})
