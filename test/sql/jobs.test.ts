@@ -23,7 +23,7 @@ const countingUp = (length: number): number[] => Array.from({ length }, (_, inde
 beforeAll(async () => {
   const users = ['alice', 'bob'].map((name) => ({ name, permissions: [] }))
   const limits = { 'gregor.jobs.max': '2', 'gregor.jobs.memory.max.bytes': String(300 << 20) }
-  cluster = await startClusterWithCounters({ settings: { ...settingsFor(users), ...limits } })
+  cluster = await startClusterWithCounters({ settings: { ...settingsFor(users), ...limits, 'stopped.process.kill.ms': '0' } })
   admin = new JobClient(cluster, { user: 'admin' })
   alice = new JobClient(cluster, { user: 'alice', broker: 2 })
   bob = new JobClient(cluster, { user: 'bob', broker: 3 })

@@ -43,8 +43,8 @@ export class Jobs {
     return (await collectStatuses(this.#node, [await this.#find(caller, name)]))[0]!
   }
 
-  /** Fails if `create` would fail, so that the caller can check before it creates output topics. Creates the jobs topic. */
-  async checkCreate(_caller: Caller, name: string): Promise<void> {
+  /** Creates the jobs topic, and fails if `create` would fail. Call this before creating a job's output topics. */
+  async checkCreate(name: string): Promise<void> {
     const problem = jobNameProblem(name)
     if (problem !== undefined) throw new HttpError(400, problem)
     checkRoom(name, { jobs: await this.#current(), jobsMax: this.#node.config.values['gregor.jobs.max'] })
@@ -59,7 +59,7 @@ export class Jobs {
   async create(caller: Caller, job: Program & Pick<JobDefinition, 'name' | 'kind'>): Promise<StoredJob> {
     const { name, kind } = job
     const next = { name, kind, id: this.#newId(), ...this.#programOf(caller, job) }
-    await this.checkCreate(caller, name)
+    await this.checkCreate(name)
     return this.#change(caller, 'CreateJob', null, next)
   }
 

@@ -88,7 +88,7 @@ class Linked extends CoreHarness {
 describe('a link', () => {
   test('is not created while a broker runs an earlier version', () => {
     const cluster = new Linked()
-    cluster.register(5, { features: supportedFeatures.replace('gregor.version=1-4', 'gregor.version=1-3') })
+    cluster.register(5, { features: supportedFeatures.replace(/gregor\.version=1-\d+/, 'gregor.version=1-3') })
     expect(cluster.change({ kind: 'create-link', link })).toMatch('Broker 5 runs a version that cannot')
     expect(linksOf(cluster.image)).toEqual([])
   })

@@ -23,7 +23,7 @@ export function statementHandlers(node: HttpNode, caller: Caller): OutcomeHandle
       for (const topic of [name, rejectedTopicOf(name)]) caller.require(permissions.topic.write, topic)
       // A view reads its topic to find the keys that it has to delete.
       caller.require(permissions.topic.read, name)
-      if (owner === null) await jobsOf(node).checkCreate(caller, name)
+      if (owner === null) await jobsOf(node).checkCreate(name)
       else requireChange(caller, { owner })
       await checkCycles(node, name, topics)
       return null

@@ -1,0 +1,61 @@
+import { expect, test } from '@jest/globals'
+import type { LinkHandlers } from '@gregor/http'
+import { BrokerEnd } from '../src/bridge/broker-end.ts'
+import { type CallHandlers, Channel, Kind } from '../src/bridge/channel.ts'
+import { residentBytes } from '../src/io/process-limits.ts'
+
+/** Delivers one byte at a time, as a socket may. */
+const into = (channel: () => Channel) => (chunks: readonly Uint8Array[]) => {
+  for (const byte of Buffer.concat(chunks)) queueMicrotask(() => channel().receive(Buffer.of(byte)))
+}
+
+function connect(handlers: CallHandlers) {
+  const received: string[] = []
+  const broker: BrokerEnd = new BrokerEnd({ handlers, clientId: 'job-a', write: into(() => child) })
+  const child = new Channel({
+    handlers: {},
+    write: into(() => broker.channel),
+    onLinkMessage: (kind, id, body) => received.push(`${kind === Kind.close ? 'close' : 'frame'} ${id} ${body.toString()}`)
+  })
+  return { broker, child, received }
+}
+
+test.each([[undefined], [null], ['two\nlines'], [Buffer.of(0, 10, 255)], [{ list: [1, 'ä'] }]])(
+  'a call passes %p in both directions',
+  async (value) => {
+    expect(await connect({ echo: (input: unknown) => input }).child.call('echo', value)).toEqual(value)
+  }
+)
+
+test("a call rejects with the handler's error, or when there is no handler or the channel closes", async () => {
+  const refusal = Object.assign(new Error('refused'), { status: 403 })
+  const { child } = connect({ fail: () => Promise.reject(refusal), hang: () => new Promise(() => {}) })
+  await expect(child.call('fail')).rejects.toMatchObject({ message: 'refused', status: 403 })
+  await expect(child.call('toString')).rejects.toThrow('No handler is registered')
+  const pending = child.call('hang')
+  child.close(new Error('exited'))
+  await expect(pending).rejects.toThrow('exited')
+})
+
+test("connections belong to the broker's current caller, and end with it", async () => {
+  const { broker, child, received } = connect({ sync: () => {} })
+  const opened: unknown[] = []
+  const openLink = (address: unknown, clientId: string, { onFrame }: LinkHandlers) => {
+    opened.push([address, clientId])
+    return { send: onFrame, close: () => void opened.push('closed') }
+  }
+  broker.actFor({ openLink })
+  child.send(Kind.open, 1, Buffer.from('{}'))
+  child.send(Kind.frame, 1, Buffer.from('request'))
+  await child.call('sync')
+  broker.actFor(undefined)
+  child.send(Kind.open, 2, Buffer.from('{}'))
+  await child.call('sync')
+  expect(opened).toEqual([[undefined, 'job-a'], 'closed'])
+  expect(received).toEqual(['frame 1 request', 'close 1 the request has ended', 'close 2 the request has ended'])
+})
+
+test.each([process.platform, 'darwin'] as const)('the resident memory is measured as on %s', async (platform) => {
+  const ratio = (await residentBytes(process.pid, platform)) / process.memoryUsage.rss()
+  expect(Math.abs(Math.log2(ratio))).toBeLessThan(1)
+})
