@@ -23,7 +23,9 @@ const countingUp = (length: number): number[] => Array.from({ length }, (_, inde
 beforeAll(async () => {
   const users = ['alice', 'bob'].map((name) => ({ name, permissions: [] }))
   const limits = { 'gregor.jobs.max': '2', 'gregor.jobs.memory.max.bytes': String(300 << 20) }
-  cluster = await startClusterWithCounters({ settings: { ...settingsFor(users), ...limits, 'stopped.process.kill.ms': '0' } })
+  cluster = await startClusterWithCounters({
+    settings: { ...settingsFor(users), ...limits, 'stopped.process.kill.ms': '0' }
+  })
   admin = new JobClient(cluster, { user: 'admin' })
   alice = new JobClient(cluster, { user: 'alice', broker: 2 })
   bob = new JobClient(cluster, { user: 'bob', broker: 3 })
@@ -112,7 +114,7 @@ test('whoever replaces a job becomes its owner, and does not get the previous st
   })
 })
 
-test("deleting a job removes its process, state, group and cache, and is audited", async () => {
+test('deleting a job removes its process, state, group and cache, and is audited', async () => {
   const status = await admin.status('big')
   const { stateTopic, groupId, broker } = status
   const directory = join(cacheOf(broker!), stateTopic.split('.').at(-1)!)

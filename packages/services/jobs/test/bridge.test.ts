@@ -15,7 +15,8 @@ function connect(handlers: CallHandlers) {
   const child = new Channel({
     handlers: {},
     write: into(() => broker.channel),
-    onLinkMessage: (kind, id, body) => received.push(`${kind === Kind.close ? 'close' : 'frame'} ${id} ${body.toString()}`)
+    onLinkMessage: (kind, id, body) =>
+      received.push(`${kind === Kind.close ? 'close' : 'frame'} ${id} ${body.toString()}`)
   })
   return { broker, child, received }
 }

@@ -15,19 +15,20 @@ const change =
   }
 
 export const jobCommands = {
-  async list(session: Session): Promise<Report> {
+  list: async (session: Session): Promise<Report> => {
     const json = await listJobs.run(session, {})
     return { json, text: listText(json.jobs) }
   },
-  async describe(session: Session, job: string): Promise<Report> {
+  describe: async (session: Session, job: string): Promise<Report> => {
     const json = await describeJob.run(session, { job })
     return { json, text: describeText(json) }
   },
   pause: change(pauseJob),
   resume: change(resumeJob),
   restart: change(restartJob),
-  async delete(session: Session, job: string): Promise<Report> {
-    return { json: await deleteJob.run(session, { job }), text: `deleted job ${job}; its output topics are kept` }
+  delete: async (session: Session, job: string): Promise<Report> => {
+    const json = await deleteJob.run(session, { job })
+    return { json, text: `deleted job ${job}; its output topics are kept` }
   }
 }
 

@@ -49,7 +49,8 @@ test('a topic that a client of an earlier version named __jobs is never used for
 })
 
 test('an ordinary topic cannot have a name that is reserved for jobs', () => {
-  for (const name of ['__jobs', '__job.a']) expect(() => cluster().createTopic(name, [[1]])).toThrow('reserved for jobs')
+  for (const name of ['__jobs', '__job.a'])
+    expect(() => cluster().createTopic(name, [[1]])).toThrow('reserved for jobs')
 })
 
 test('the balancer does not move the partitions of the jobs topic', () => {

@@ -38,7 +38,8 @@ export function checkGroups({ groups, nowMs }: Facts): CheckResult {
       lastLoss,
       state === 'Empty' && job === undefined && 'it has no members'
     ]
-    const general = job === undefined ? todo : `run \`gregor jobs describe ${job}\` to see whether it is paused or failing`
+    const general =
+      job === undefined ? todo : `run \`gregor jobs describe ${job}\` to see whether it is paused or failing`
     return {
       condition,
       key: id,

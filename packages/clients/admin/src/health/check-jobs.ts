@@ -11,7 +11,10 @@ export function checkJobs({ jobs }: Facts): CheckResult | undefined {
     .map(({ name, state, restarts, error }): Observation => ({
       condition: state === 'failed' ? 'job-fails' : 'job-unreachable',
       key: name,
-      title: state === 'failed' ? `job ${name} has failed ${count(restarts, 'time')}` : `the state of job ${name} is unknown`,
+      title:
+        state === 'failed'
+          ? `job ${name} has failed ${count(restarts, 'time')}`
+          : `the state of job ${name} is unknown`,
       ...(error !== null && { detail: error.replace(/\.$/, '') }),
       todo: `run \`gregor jobs describe ${name}\` and remove the cause; the job is started again automatically`,
       subjects: [{ type: 'jobs' }]
