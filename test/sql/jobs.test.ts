@@ -103,7 +103,7 @@ test('gregor.jobs.max: a further job is refused', async () => {
   expect([status, text]).toEqual([409, expect.stringContaining('raise gregor.jobs.max')])
 })
 
-test('whoever replaces a job becomes its owner, and does not get the previous state', async () => {
+test('the user who replaces a job becomes its owner, and does not get the previous state', async () => {
   const before = await bob.status('big')
   await admin.ok('POST /counters/big', { output: 'others', replaces: true, keepState: true })
   const after = await admin.untilCommitted('big')

@@ -57,7 +57,7 @@ export class JobClient {
     const { status, text } = await this.send(`GET /v1/topics/${topic}?from=earliest&follow=false`)
     if (status !== 200) throw new Error(`${topic}: ${status} ${text}`)
     const lines = text.split('\n').filter((line) => line.includes('"value"'))
-    return lines.map((line) => (JSON.parse(line) as { value: number }).value)
+    return lines.map((line) => Number((JSON.parse(line) as { value: string }).value))
   }
 }
 

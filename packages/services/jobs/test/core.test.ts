@@ -64,7 +64,7 @@ test('every valid job name gives a valid state topic, from which the name can be
   for (const name of ['', 'a/b', 'x'.repeat(201)]) expect(jobNameProblem(name)).toContain('1 to 200')
 })
 
-test('the pause between failures grows to a minute, and starts anew after a long run', () => {
+test('the pause between failures grows to a minute, and is reset after a long run', () => {
   let pauseMs = 0
   const pauses = Array.from({ length: 9 }, () => (pauseMs = nextPauseMs(pauseMs, 100)))
   expect(pauses).toEqual([500, 1000, 2000, 4000, 8000, 16_000, 32_000, 60_000, 60_000])
