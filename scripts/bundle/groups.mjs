@@ -21,14 +21,20 @@ const core = compiled(
 export const groups = [
   { name: 're2js', test: /node_modules\/re2js\//, priority: 1 },
   // Everything needed to parse options, and everything that `gregor dev` needs before it starts brokers.
-  { name: 'basics', test: compiled('base/(?:address|format/)', 'server/dev/(?:layout|io/broker-process)') },
+  {
+    name: 'basics',
+    test: compiled('base/(?:address|format/)', 'cli/program/default-command', 'server/dev/(?:layout|io/broker-process)')
+  },
   // This chunk is used by the brokers, their threads and the CLI commands. It includes the Protobuf reader, which both
   // the schema workers and gRPC use.
   { name: 'core', test: new RegExp(`${core.source}|protobufjs/minimal`) },
   // The code of the supervisor process, which starts brokers but is not a broker itself.
   { name: 'host', test: compiled('server/(?:host|server-command)') },
   // The Parquet, CSV and schema libraries are excluded, so that only the commands that need them load them.
-  { name: 'operator', test: compiled('(?:cli|client|admin)/(?!program/|index|commands/(?:export|csv|schemas|sql)/|io/sql-)') },
+  {
+    name: 'operator',
+    test: compiled('(?:cli|client|admin)/(?!program/|index|commands/(?:export|csv|schemas|sql)/|io/sql-)')
+  },
   // The code of a node, excluding gRPC, LevelDB and Prometheus. In-process test clusters need only this chunk, so they
   // load in half the time.
   {

@@ -18,9 +18,10 @@ const mallory = 'mallory:no-permissions'
 const acl = { principal: 'alice', operation: 'Read', resource: 'topic', name: 'secret-orders' }
 const topic = 'secret-orders'
 const group = 'secret-billing'
+const job = { job: 'hidden-job' }
 const link = { name: 'secret-link' }
 
-/** A valid input for every operation. The names of all resources start with "secret". */
+/** A valid input for every operation. The names of all resources that exist start with "secret". */
 const inputs: Readonly<Record<string, Input>> = {
   'topics list': { internal: true },
   'topics create': { topic: 'secret-drafts', partitions: 2, replicationFactor: 2, config: { 'retention.ms': '60000' } },
@@ -50,6 +51,12 @@ const inputs: Readonly<Record<string, Input>> = {
   'queue setup': { topics: [topic], group: 'secret-jobs', replicationFactor: 2 },
   'queue dead': { group: 'secret-jobs' },
   'groups delete': { group },
+  'jobs list': {},
+  'jobs describe': job,
+  'jobs pause': job,
+  'jobs resume': job,
+  'jobs restart': job,
+  'jobs delete': job,
   'why partition': { topic, partition: 0 },
   'why queue': { group: 'secret-jobs' },
   'why record': { group: 'secret-jobs', topic, partition: 0, offset: 0 },
@@ -139,10 +146,11 @@ describe('access', () => {
     '%s reveals no resources to a user without permissions',
     async (name) => {
       const { status, text } = await call(name, inputs[name]!, { user: mallory })
-      const isFilteredList = ['topics list', 'groups list', 'transactions list'].includes(name)
+      const isFilteredList = ['topics list', 'groups list', 'transactions list', 'jobs list'].includes(name)
       // These two operations check for a bucket before they check permissions.
       const needsBucket = ['topics deleted', 'topics undelete'].includes(name)
-      expect(status).toBe(isFilteredList ? 200 : needsBucket ? 409 : 403)
+      // The permission on a job depends on its owner, so a job that the caller may not see is not found.
+      expect(status).toBe(isFilteredList ? 200 : needsBucket ? 409 : name.startsWith('jobs ') ? 404 : 403)
       if (status !== 403) expect(text).not.toContain('secret')
     }
   )
@@ -272,6 +280,12 @@ describe('operations', () => {
   test('the recovery operations return 409 if there is no bucket', async () => {
     expect(await run('tier describe')).toEqual({ partitions: [], withoutBucket: [], missing: [] })
     for (const name of ['topics deleted', 'topics undelete', 'restore']) await run(name, {}, 409)
+  })
+
+  // test/sql covers the responses for jobs that exist.
+  test('the job operations return 404 for an unknown job', async () => {
+    expect(await run('jobs list')).toEqual({ jobs: [] })
+    for (const action of ['describe', 'pause', 'resume', 'restart', 'delete']) await run(`jobs ${action}`, {}, 404)
   })
 
   test('an open transaction can be listed and aborted', async () => {
