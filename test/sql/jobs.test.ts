@@ -45,7 +45,10 @@ test('a cluster without jobs has no jobs topic, and clients cannot create it', a
 test('a job without a permission fails, is reported, and runs after the steps of the runbook', async () => {
   await alice.ok('POST /counters/count', { output: 'numbers' })
   const failed = await admin.until('count', ({ state }) => state === 'failed')
-  expect(failed).toMatchObject({ owner: 'User:alice', error: expect.stringMatching(/numbers|authoriz/i) })
+  expect(failed).toMatchObject({
+    owner: 'User:alice',
+    error: expect.stringContaining('Write permission on topic numbers')
+  })
   expect((await admin.send('GET /admin/v1/health')).text).toContain('job count has failed')
   const metrics = await new JobClient(cluster, { broker: failed.broker! }).send('GET /metrics')
   expect(metrics.text).toContain('gregor_job_failing{name="count"} 1')
@@ -175,5 +178,7 @@ test('the job moves when its broker is killed, and its output has each number on
 test('a running job fails when its owner loses a permission', async () => {
   await admin.untilCommitted('count')
   await admin.ok('POST /admin/v1/acls', acl('alice', 'Write', 'numbers', true))
-  expect((await admin.until('count', ({ state }) => state === 'failed')).error).toMatch(/numbers|authoriz/i)
+  expect((await admin.until('count', ({ state }) => state === 'failed')).error).toContain(
+    'Write permission on topic numbers'
+  )
 })

@@ -54,7 +54,9 @@ export class JobClient {
 
   /** Returns the committed numbers. */
   async read(topic: string): Promise<number[]> {
-    const { status, text } = await this.send(`GET /v1/topics/${topic}?from=earliest&follow=false`)
+    const { status, text } = await this.send(
+      `GET /v1/topics/${topic}?from=earliest&follow=false&isolation=read_committed`
+    )
     if (status !== 200) throw new Error(`${topic}: ${status} ${text}`)
     const lines = text.split('\n').filter((line) => line.includes('"value"'))
     return lines.map((line) => Number((JSON.parse(line) as { value: string }).value))
