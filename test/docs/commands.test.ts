@@ -46,6 +46,7 @@ const runPages = [
   'docs/develop/command-line.md',
   'docs/develop/http.md',
   'docs/develop/tables.md',
+  'docs/develop/sql.md',
   'docs/operate/admin-api.md',
   'docs/reference/admin-api.md',
   'docs/operate/install.md',
@@ -64,6 +65,7 @@ const withCluster = new Set([
   'docs/develop/command-line.md',
   'docs/develop/http.md',
   'docs/develop/tables.md',
+  'docs/develop/sql.md',
   'docs/operate/install.md',
   'docs/develop/queues.md',
   'docs/develop/schema-registry.md'

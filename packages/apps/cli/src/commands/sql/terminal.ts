@@ -13,7 +13,7 @@ export interface Prompt {
   close(): void
 }
 
-export interface Meter {
+interface Meter {
   show(done: number, total: number): void
   clear(): void
 }
