@@ -63,7 +63,8 @@ function Details({ job }: { readonly job: JobStatus }) {
       <Facts facts={facts} />
       {job.error !== null && (
         <Callout tone={job.state === 'failed' ? 'bad' : 'warn'}>
-          <strong>Last error:</strong> <Sentence value={job.error} />
+          <strong>{job.state === 'running' ? 'Running again after this error:' : 'Last error:'}</strong>{' '}
+          <Sentence value={job.error} />
         </Callout>
       )}
       {select !== undefined && (
