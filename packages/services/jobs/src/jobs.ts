@@ -5,6 +5,7 @@ import { type Caller, HttpError, type HttpNode, permissions, RETRY_TIMEOUT_MS, U
 import { hasJobs, jobsTopic } from '@gregor/metadata'
 import { collectStatuses } from './collect-statuses.ts'
 import { type Change, checkRoom } from './core/changes.ts'
+import { coordinatorTopicProblem } from './core/coordinator-topics.ts'
 import { jobNameProblem } from './core/names.ts'
 import type { JobDefinition, StoredJob } from './job.ts'
 import { askPeer } from './peers.ts'
@@ -47,6 +48,8 @@ export class Jobs {
   async checkCreate(name: string): Promise<void> {
     const problem = jobNameProblem(name)
     if (problem !== undefined) throw new HttpError(400, problem)
+    const lacking = coordinatorTopicProblem(this.#node.metadata.image, this.#node.config.values)
+    if (lacking !== undefined) throw new HttpError(409, lacking)
     checkRoom(name, { jobs: await this.#current(), jobsMax: this.#node.config.values['gregor.jobs.max'] })
     if (hasJobs(this.#node.metadata.image)) return
     await this.#resources.createJobsTopic()

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { jobNameOf, topicNameProblem } from '@gregor/metadata'
 import { decide } from '../src/core/changes.ts'
+import { coordinatorTopicProblem } from '../src/core/coordinator-topics.ts'
 import { Definitions, noopRecord, recordOf } from '../src/core/definitions.ts'
 import { groupIdOf, jobNameProblem, stateTopicOf } from '../src/core/names.ts'
 import { combineReports, nextPauseMs } from '../src/core/task-state.ts'
@@ -76,4 +77,13 @@ test('a job is running only when all its tasks are', () => {
   expect(combineReports([running], 2).state).toBe('starting')
   expect(combineReports([running, { phase: 'restoring', details: {} }], 2).state).toBe('restoring')
   expect(combineReports([running, running], 2)).toEqual({ state: 'running', details: { rows: 4, text: 'a' } })
+})
+
+test('a job is refused if too few brokers are alive to create the topic for its transactions', () => {
+  const brokers = new Map([1, 2].map((id) => [id, { fenced: id === 2 }]))
+  const settings = { 'transaction.state.log.replication.factor': 2, 'offsets.topic.replication.factor': 1 }
+  expect(coordinatorTopicProblem({ brokers, topicByName: () => undefined }, settings)).toContain(
+    'Only 1 is alive. Start more brokers, or lower transaction.state.log.replication.factor'
+  )
+  expect(coordinatorTopicProblem({ brokers, topicByName: () => ({}) }, settings)).toBeUndefined()
 })

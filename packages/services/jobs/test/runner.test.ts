@@ -132,7 +132,7 @@ test('a job that has failed is shown as running only after it has run for a whil
   world.children[1]!.report()
   expect(await status()).toMatchObject({ state: 'failed', restarts: 1, error: 'no permission' })
   await pass(10_000)
-  expect(await status()).toMatchObject({ state: 'running', restarts: 1, error: 'no permission' })
+  expect(await status()).toMatchObject({ state: 'running', restarts: 1, error: 'Recovered from: no permission' })
 })
 
 test('a process that does not respond for a minute is replaced', async () => {

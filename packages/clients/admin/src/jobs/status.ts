@@ -10,7 +10,7 @@ export const jobStatus = s.object({
   ),
   broker: s.nullable(s.integer('The broker that runs the job. Null if there is none at present.')),
   restarts: s.integer('The number of failures since the job was last changed or moved to this broker.'),
-  error: s.nullable(s.string('The last failure. It is still shown after the job has recovered.')),
+  error: s.nullable(s.string('The last failure. It starts with "Recovered from:" if the job is no longer failing.')),
   lag: s.nullable(s.integer('The number of input offsets that the job has not committed. Null if that is unknown.')),
   memoryBytes: s.nullable(s.integer("The resident memory of the job's process.")),
   details: s.record(s.nullable(s.union([s.string(), s.number()])), 'Figures that depend on the kind.'),

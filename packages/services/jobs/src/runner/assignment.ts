@@ -36,9 +36,9 @@ export class Assignment {
   get status(): Omit<LocalStatus, 'lag'> {
     const process = this.#process
     const { state, details } = combineReports([...(process?.reports.values() ?? [])], this.job.taskCount)
-    const error = process?.isSilent === true ? "The job's process is not responding." : this.#error
     const memoryBytes = process?.residentBytes ?? null
-    return { state: this.#stateOr(state), restarts: this.#restarts, error, memoryBytes, details }
+    const shown = this.#stateOr(state)
+    return { state: shown, restarts: this.#restarts, error: this.#errorIn(shown), memoryBytes, details }
   }
 
   stop(): void {
@@ -50,6 +50,12 @@ export class Assignment {
     if (this.#process?.isSilent === true) return 'unknown'
     const ranMs = this.#ports.node.clock.monotonicMs() - (this.#process?.reportedAtMs ?? Infinity)
     return this.#restarts > 0 && ranMs < RECOVERED_MS ? 'failed' : reported
+  }
+
+  #errorIn(state: LocalStatus['state']): string | null {
+    if (state === 'unknown') return "The job's process is not responding."
+    const isCurrent = state === 'failed' || state === 'stopping'
+    return this.#error === null || isCurrent ? this.#error : `Recovered from: ${this.#error}`
   }
 
   async #settle(previous: Promise<void> | undefined): Promise<void> {
