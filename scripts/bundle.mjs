@@ -24,7 +24,7 @@ const startedAt = new Date()
 const staging = join(root, '.tmp', `dist-${process.pid}`)
 const compiled = (path) => join(root, 'packages', path)
 
-/** These dependencies are not bundled, because their native code comes in a separate package per platform. */
+/** These dependencies are not bundled, so that npm installs their native code or WebAssembly. */
 const beside = Object.keys(require('../package.json').dependencies)
 /** These modules are needed only by grpc-js features that Gregor does not use. */
 const unused = ['@grpc/proto-loader']
@@ -95,6 +95,8 @@ async function merge(input) {
     dir: staging,
     format: 'cjs',
     strict: true,
+    // Jest rejects import() unless it runs with --experimental-vm-modules.
+    dynamicImportInCjs: false,
     sourcemap: true,
     // The staging directory is one level deeper than dist.
     sourcemapPathTransform: (path) => path.slice('../'.length),
@@ -129,18 +131,13 @@ function withMap(id) {
   return { code: readFileSync(id, 'utf8'), map: JSON.parse(readFileSync(`${id}.map`, 'utf8')) }
 }
 
-/**
- * Copies the binaries that bundled libraries load at run time. LevelDB has a binary for each platform that Node
- * supports. The zstd binary is for Node versions that lack built-in zstd.
- */
+/** Copies the binaries that LevelDB loads at run time. It has one for each platform that Node supports. */
 function copyBinaries() {
   const level = dirname(resolveFrom(resolveFrom(compiled('broker/log/package.json'), 'level'), 'classic-level'))
   cpSync(join(level, 'prebuilds'), join(staging, 'prebuilds'), {
     recursive: true,
     filter: (path) => !/android|ia32|armv6/.test(path.slice(level.length))
   })
-  const zstd = dirname(resolveFrom(compiled('shared/protocol/package.json'), '@bokuweb/zstd-wasm'))
-  cpSync(join(zstd, 'zstd.wasm'), join(staging, 'zstd.wasm'))
 }
 
 function resolveFrom(file, name) {
