@@ -75,6 +75,8 @@ test('a lookup returns the last record of its key, with its offset and headers',
   )
   const encoded = Buffer.from('a/b ü').toString('base64url')
   expect((await call(3, `/v1/tables/users/${encoded}?encoding=base64`)).json.offset).toBe(offset)
+  const empty = await write('users', '', 'empty key')
+  expect((await call(3, `/v1/tables/users/==?encoding=base64&after=${empty.offset}`)).json.value).toBe('empty key')
   expect(await lookUp('users', 'a/b')).toMatchObject(refused(404, 40404, 'no record with this key'))
 })
 

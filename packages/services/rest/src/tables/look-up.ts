@@ -24,7 +24,7 @@ export async function lookUpKey(request: HttpRequest): Promise<HttpResponse> {
 function keyOf({ param }: HttpRequest, query: Fields): Buffer {
   const text = param('key')
   if (query.choice('encoding', ['text', 'base64']) !== 'base64') return Buffer.from(text)
-  if (!/^[\w+/-]+={0,2}$/.test(text) || text.length % 4 === 1) throw errors.malformed('The key is not valid base64.')
+  if (!/^[\w+/-]*={0,2}$/.test(text) || text.length % 4 === 1) throw errors.malformed('The key is not valid base64.')
   return Buffer.from(text, 'base64')
 }
 
