@@ -1,6 +1,9 @@
+import { readdir, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { type ClientContext, endOffsets, fetchAt } from '@gregor/client'
+import { DuckDatabase } from '../../packages/services/sql/src/io/duckdb.ts'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { http, openHttp, urlOf } from '../support/http.ts'
 import { until } from '../support/until.ts'
@@ -114,6 +117,7 @@ describe('statements', () => {
         "CREATE STREAM x WITH (retention = '1h') AS FROM plain": 'retention',
         'CREATE MATERIALIZED VIEW x WITH (tasks = 2) AS SELECT count(*) AS n FROM plain':
           'only for streams without state',
+        'CREATE STREAM x WITH (tasks = 2) AS FROM plain': 'at most 1',
         'CREATE STREAM x AS FROM plane': 'Did you mean plain?',
         "CREATE STREAM x AS FROM read_text('notes.txt')": 'read_text',
         'CREATE STREAM plain AS FROM plain': 'would read its own output',
@@ -312,6 +316,47 @@ describe('a query that cannot go on', () => {
   )
 })
 
+test(
+  'a restore begins with the local file, and does without it if it is stale or damaged',
+  async () => {
+    await topic('votes', values({ name: 'a' }))
+    await run('CREATE MATERIALIZED VIEW tally AS SELECT name, count(*) AS n FROM votes GROUP BY name')
+    const voteAfter = async (change: (file: string) => Promise<void>): Promise<void> => {
+      const id = (await caughtUp(cluster, 'tally')).stateTopic.split('.').at(-1)!
+      await admin(cluster, 'POST /jobs/tally/pause')
+      const files = await readdir(cluster.layout.folder, { recursive: true })
+      await change(
+        join(
+          cluster.layout.folder,
+          files.find((file) => file.includes(id) && file.endsWith('cache.duckdb'))!
+        )
+      )
+      await write(context, 'votes', values({ name: 'a' }))
+      await admin(cluster, 'POST /jobs/tally/resume')
+    }
+    const editing = (statementFor: (table: string, count: string) => string) => async (file: string) => {
+      const database = await DuckDatabase.open({ file })
+      const [table, count] = (
+        await database.rows<[string, string]>(
+          "SELECT table_name, column_name FROM duckdb_columns() WHERE table_name LIKE 'cached%' AND data_type LIKE '%INT'"
+        )
+      )[0]!
+      await database.run(statementFor(table, count))
+      database.close()
+    }
+    // Only the file has this count.
+    await voteAfter(editing((table, count) => `UPDATE ${table} SET ${count} = 100`))
+    await expectRows('FROM tally', ['a', 101])
+    // A file that has missed a tombstone has a row too many.
+    await voteAfter(editing((table, count) => `UPDATE ${table} SET ${count} = 0; INSERT INTO ${table} FROM ${table}`))
+    await expectRows('FROM tally', ['a', 102])
+    await voteAfter((file) => writeFile(file, 'damaged'))
+    await expectRows('FROM tally', ['a', 103])
+    await run('DROP MATERIALIZED VIEW tally')
+  },
+  TIMEOUT_MS
+)
+
 async function follow(select: string) {
   const response = await openHttp(`${urlOf(cluster)}/v1/sql?follow=true`, { body: select })
   const lines: Record<string, unknown>[] = []
@@ -333,8 +378,8 @@ test(
     await topic('scores', [score('a', 1), score('a', 2), score('b', 1), { key: 'b', value: null }], compacted)
     const names = async () =>
       (await context.cluster.metadata(null)).topics
-        .map(({ name }) => name)
-        .filter((name) => !name!.startsWith('__job'))
+        .map(({ name }) => name!)
+        .filter((name) => !name.startsWith('__job'))
         .sort()
     const [topics, groups] = [await names(), await admin(cluster, 'GET /groups')]
     const table = await follow('SELECT * FROM scores')

@@ -40,16 +40,18 @@ export async function fetchRecords(
   options: {
     readonly waitMs: number
     readonly bytesMax: number
+    /** Defaults to `bytesMax`. */
+    readonly partitionBytesMax?: number
     /** Excludes aborted transactions, and reads only up to the last stable offset. */
     readonly readCommitted?: boolean
   }
 ): Promise<FetchedPartition[]> {
   await prepareZstd()
-  const { waitMs, bytesMax } = options
+  const { waitMs, bytesMax, partitionBytesMax: partitionMaxBytes = bytesMax } = options
   const topics = byTopic(positions).map(({ name: topic, items }) => ({
     topic,
     topicId: ZERO_TOPIC_ID,
-    partitions: items.map(({ partition, offset }) => ({ partition, fetchOffset: offset, partitionMaxBytes: bytesMax }))
+    partitions: items.map(({ partition, offset }) => ({ partition, fetchOffset: offset, partitionMaxBytes }))
   }))
   const isolationLevel = options.readCommitted === true ? 1 : 0
   const request = { maxWaitMs: waitMs, minBytes: 1, maxBytes: bytesMax, isolationLevel, topics }

@@ -2,6 +2,8 @@
 import { connectToBroker } from '@gregor/jobs/child'
 import type { FollowRequest } from '../continuous/calls.ts'
 import { followQuery } from '../continuous/run/follow.ts'
+import { isOutOfMemory } from '../continuous/run/stepper.ts'
+import { limitErrors } from '../query/limits.ts'
 import { ResultWriter } from '../query/result-writer.ts'
 import { failureOf } from '../query/statement.ts'
 import { DuckDatabase } from './duckdb.ts'
@@ -16,7 +18,7 @@ const bridge = connectToBroker({
       const database = await DuckDatabase.open({ memoryBytes: memoryBytes * ENGINE_MEMORY_SHARE })
       return await followQuery(bridge, database, sql, (lines) => writer.write(lines))
     } catch (error) {
-      return failureOf(error, sql)
+      return failureOf(isOutOfMemory(error) ? limitErrors.memory({ memoryBytes, readBytes: Infinity }) : error, sql)
     }
   }
 })

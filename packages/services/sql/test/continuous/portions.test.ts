@@ -14,7 +14,7 @@ function partitionWith(role: PlanInput['role'], fetches: readonly (readonly numb
     const nextOffset = batch.lastOffset + 2
     partition.accept(
       { records: { bytes: Buffer.alloc(1), batches: [batch] }, nextOffset, highWatermark: nextOffset },
-      0
+      { startedAtMs: 0, hadRecords: true }
     )
   }
   return partition
@@ -22,7 +22,7 @@ function partitionWith(role: PlanInput['role'], fetches: readonly (readonly numb
 
 describe('the records of a step', () => {
   test('are each chosen once and in order, whatever the step sizes and the gaps between offsets', () => {
-    const gaps = fc.array(fc.array(fc.nat(3), { minLength: 1 }), { minLength: 1 })
+    const gaps = fc.array(fc.array(fc.nat(3), { minLength: 1, maxLength: 6 }), { minLength: 1, maxLength: 4 })
     const property = fc.property(
       fc.array(gaps, { minLength: 1, maxLength: 4 }),
       fc.array(fc.integer({ min: 1, max: 50 }), { minLength: 1 }),

@@ -57,9 +57,10 @@ export class InputPartition {
     return this.position < this.fetchOffset
   }
 
-  accept(fetch: Fetch, startedAtMs: number): void {
+  /** If the response had records of other partitions, it may have had no room left for this one. */
+  accept(fetch: Fetch, { startedAtMs, hadRecords }: { startedAtMs: number; hadRecords: boolean }): void {
     const isEmpty = fetch.nextOffset === this.fetchOffset
-    this.isCutShort = !isEmpty && fetch.nextOffset < fetch.highWatermark
+    this.isCutShort = hadRecords && fetch.nextOffset < fetch.highWatermark
     if (fetch.nextOffset >= fetch.highWatermark) this.endSeenAtMs = startedAtMs
     if (isEmpty && !this.hasBuffered) this.caughtUpAtMs = this.endSeenAtMs
     if (isEmpty) return

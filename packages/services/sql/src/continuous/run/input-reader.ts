@@ -168,16 +168,18 @@ export class InputReader {
       if (loop.connection?.open !== true) loop.connection = await cluster.separate(leader)
       if (this.#closing.signal.aborted) return loop.connection.close()
       const positions = wanted.map(({ place, fetchOffset }) => ({ ...place, offset: fetchOffset }))
-      const bytesMax = Math.min(FETCH_BYTES_MAX, shareBytes * wanted.length)
-      const results = await fetchRecords(loop.connection, positions, { waitMs, bytesMax, readCommitted: true })
+      const limits = { bytesMax: FETCH_BYTES_MAX, partitionBytesMax: Math.ceil(shareBytes / 2) }
+      const results = await fetchRecords(loop.connection, positions, { waitMs, ...limits, readCommitted: true })
       const byIndex = new Map(wanted.map((partition) => [partition.place.partition, partition]))
       // A former leader may respond after the new one has.
       const current = results.filter(
         ({ partition, records }) => byIndex.get(partition)?.fetchOffset === records.fromOffset
       )
+      const bytes = current.reduce((sum, { records }) => sum + records.bytes.length, 0)
       for (const result of current)
-        if (result.errorCode === ErrorCode.NONE) byIndex.get(result.partition)!.accept(result, startedAtMs)
-      for (const { records } of current) this.bytesRead += records.bytes.length
+        if (result.errorCode === ErrorCode.NONE)
+          byIndex.get(result.partition)!.accept(result, { startedAtMs, hadRecords: bytes > 0 })
+      this.bytesRead += bytes
       this.#options.onChange()
       for (const { partition, errorCode } of current) await this.#checkError(byIndex.get(partition)!, errorCode)
     } catch (error) {

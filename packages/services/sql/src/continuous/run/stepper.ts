@@ -37,6 +37,8 @@ export interface StepperOptions {
 /** The same failure would occur with any other record. */
 const ENGINE_FAILURE = /\b(?:IO|INTERNAL|FATAL|INTERRUPT|Binder|Catalog|Parser|TransactionContext) Error:/
 
+export const isOutOfMemory = (error: unknown): boolean => asError(error).message.includes('Out of Memory Error:')
+
 /** Runs the steps of a plan. Each step is one DuckDB transaction. */
 export class Stepper {
   readonly #context: Pick<ChildContext, 'call' | 'clock'>
@@ -98,7 +100,7 @@ function classified(error: unknown): unknown {
   if (error instanceof SqlError || error instanceof KafkaError || ENGINE_FAILURE.test(line)) return error
   const message = /[A-Z][\w ]* Error: .*/.exec(line)?.[0]
   if (message === undefined) return error
-  return new StepError(message.startsWith('Out of Memory') ? undefined : 'expression', message.slice(0, 500))
+  return new StepError(isOutOfMemory(error) ? undefined : 'expression', message.slice(0, 500))
 }
 
 const setTimes = (previousMs: number, watermarkMs: number): string =>

@@ -1,5 +1,5 @@
 import { sizeText } from '@gregor/base/format'
-import { retry } from '@gregor/client'
+import { RecordRejectedError, retry } from '@gregor/client'
 import type { TaskContext } from '@gregor/jobs'
 import type { AppendableDatabase } from '../../engine/database.ts'
 import { SqlError } from '../../sql-error.ts'
@@ -11,7 +11,7 @@ import { Committer } from './committer.ts'
 import { InputLostError } from './input-errors.ts'
 import { recordsSelect } from './output-rows.ts'
 import { restore } from './restore.ts'
-import { Stepper } from './stepper.ts'
+import { isOutOfMemory, Stepper } from './stepper.ts'
 
 /** The batch header, the record's own fields, and a schema id. */
 const RECORD_OVERHEAD_BYTES = 128
@@ -34,6 +34,15 @@ export async function runQueryTask(
         { cause: error }
       )
     }
+    if (isOutOfMemory(error))
+      throw new Error('The query needs more memory than it may use. Raise gregor.jobs.memory.max.bytes.', {
+        cause: error
+      })
+    if (error instanceof RecordRejectedError && error.message.includes(context.stateTopic))
+      throw new Error(
+        "A row of the query's state is too large to be saved. Keep less for each key, for example shorter lists.",
+        { cause: error }
+      )
     if (error !== context.stopping.reason) throw error
   } finally {
     database.close()

@@ -1,5 +1,6 @@
 import { SqlError } from '../../sql-error.ts'
 import type { Plan } from '../plan/plan.ts'
+import type { InputStart } from '../query-config.ts'
 import type { OptionName } from './options.ts'
 import type { CreateStatement } from './parse.ts'
 
@@ -16,4 +17,11 @@ export function checkOptions({ kind, optionPositions, options }: CreateStatement
     refuse('start', 'has no effect, because a table is always read from its beginning')
   if ((options.tasks ?? 1) > 1 && (kind === 'view' || plan.state.length > 0))
     refuse('tasks', 'is only for streams without state, such as filters')
+}
+
+export function checkTaskCount({ options, optionPositions }: CreateStatement, starts: readonly InputStart[]): void {
+  const partitions = Math.max(...starts.map(({ offsets }) => offsets.length))
+  if ((options.tasks ?? 1) <= partitions) return
+  const message = `Each task needs an input partition, so tasks can be at most ${partitions}.`
+  throw new SqlError('invalid', message, optionPositions.tasks)
 }

@@ -10,7 +10,7 @@ import { recordsSelect } from '../run/output-rows.ts'
 import { StateTables } from '../run/state-tables.ts'
 import { Stepper } from '../run/stepper.ts'
 import { tablesOf } from '../tables-of.ts'
-import { checkOptions } from './check-options.ts'
+import { checkOptions, checkTaskCount } from './check-options.ts'
 import { inputStarts, skippedInput } from './input-starts.ts'
 import { checkExistingTopics, createTopics } from './output-topics.ts'
 import type { CreateStatement } from './parse.ts'
@@ -48,6 +48,7 @@ export async function createQuery(
   // A view's rows are its state: those of the old definition must not remain.
   const continued = kind === 'stream' && !hasState && previous?.config.hasState === false ? previous : undefined
   const starts = await inputStarts(context, plan, options, continued?.config)
+  if (previous === null) checkTaskCount(statement, starts)
   const { columns, key } = plan.output
   const schema = options.format === 'json_schema' && {
     schemaId: await askBroker(context, 'sql.registerSchema', {
