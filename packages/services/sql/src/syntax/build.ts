@@ -36,8 +36,3 @@ export function subqueryRef(node: Query, alias: string): SubqueryRef {
   const subquery = { node, named_param_map: [] }
   return { type: 'SUBQUERY', alias, sample: null, subquery, column_name_alias: [] }
 }
-
-export function allOf(conditions: readonly Expression[]): Expression | null {
-  if (conditions.length <= 1) return conditions[0] ?? null
-  return { class: 'CONJUNCTION', type: 'CONJUNCTION_AND', alias: '', children: conditions }
-}

@@ -48,7 +48,7 @@ export async function sqlOf(db: Database, query: Query): Promise<string> {
   return row?.[0] ?? ''
 }
 
-export const emptySelect: Select = {
+const emptySelect: Select = {
   type: 'SELECT_NODE',
   modifiers: [],
   cte_map: { map: [] },

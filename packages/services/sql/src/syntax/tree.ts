@@ -1,7 +1,7 @@
 // The syntax trees of DuckDB 2.0, as `json_serialize_sql` writes them. Only the fields that Gregor reads are declared,
 // so copy a node with a spread to keep the others. The trees change between versions of DuckDB: never store one.
 
-export interface Located {
+interface Located {
   /** The index in the parsed text at which the node starts. Nodes that the parser adds have none. */
   readonly query_location?: number
 }
@@ -14,11 +14,11 @@ interface ExpressionOf<Class extends string> extends Located {
   readonly alias: string
 }
 
-export interface QualifiedName {
+interface QualifiedName {
   readonly path: readonly string[]
 }
 
-export interface Argument {
+interface Argument {
   /** Empty unless the call says `name := value`. */
   readonly name: string
   readonly expression: Expression
@@ -35,7 +35,7 @@ export interface ColumnRef extends ExpressionOf<'COLUMN_REF'> {
   readonly column_names: readonly string[]
 }
 
-export interface Constant extends ExpressionOf<'CONSTANT'> {
+interface Constant extends ExpressionOf<'CONSTANT'> {
   /** `kind` is `INTEGER`, `NUMERIC`, `STRING`, `NULL_LITERAL` and so on. */
   readonly literal: { readonly kind: string; readonly text: string }
 }
@@ -62,12 +62,12 @@ export interface WindowCall extends ExpressionOf<'WINDOW'> {
   readonly arg_orders: readonly Order[]
 }
 
-export interface Comparison extends ExpressionOf<'COMPARISON'> {
+interface Comparison extends ExpressionOf<'COMPARISON'> {
   readonly left: Expression
   readonly right: Expression
 }
 
-export interface Between extends ExpressionOf<'BETWEEN'> {
+interface Between extends ExpressionOf<'BETWEEN'> {
   readonly input: Expression
   readonly lower: Expression
   readonly upper: Expression
@@ -77,12 +77,12 @@ export interface Operator extends ExpressionOf<'CONJUNCTION' | 'OPERATOR'> {
   readonly children: readonly Expression[]
 }
 
-export interface TypeName extends ExpressionOf<'TYPE'> {
+interface TypeName extends ExpressionOf<'TYPE'> {
   readonly type_name: string
   readonly children: readonly Expression[]
 }
 
-export interface Cast extends ExpressionOf<'CAST'> {
+interface Cast extends ExpressionOf<'CAST'> {
   readonly child: Expression
   readonly try_cast: boolean
   readonly type_expr: TypeName
@@ -110,13 +110,13 @@ export interface QualifiedColumn {
 }
 
 /** `lambda x: x + 1`. The JSON operator `->` is parsed as a lambda too, with `SINGLE_ARROW`. */
-export interface Lambda extends ExpressionOf<'LAMBDA'> {
+interface Lambda extends ExpressionOf<'LAMBDA'> {
   readonly lhs: Expression
   readonly expr: Expression
   readonly syntax_type: 'LAMBDA_KEYWORD' | 'SINGLE_ARROW'
 }
 
-export interface SubqueryExpression extends ExpressionOf<'SUBQUERY'> {
+interface SubqueryExpression extends ExpressionOf<'SUBQUERY'> {
   readonly subquery: { readonly node: Query }
 }
 
@@ -179,7 +179,7 @@ export type TableRef =
   | Join
   | TableRefOf<'EMPTY' | 'EXPRESSION_LIST' | 'PIVOT' | 'SHOW_REF'>
 
-export type Modifier =
+type Modifier =
   | { readonly type: 'DISTINCT_MODIFIER'; readonly distinct_on_targets: readonly Expression[] }
   | { readonly type: 'ORDER_MODIFIER'; readonly orders: readonly Order[] }
   | { readonly type: 'LIMIT_MODIFIER'; readonly limit: Expression | null; readonly offset: Expression | null }
@@ -214,7 +214,7 @@ export interface SetOperation extends QueryOf<'SET_OPERATION_NODE'> {
   readonly children: readonly Query[]
 }
 
-export interface RecursiveQuery extends QueryOf<'RECURSIVE_CTE_NODE'> {
+interface RecursiveQuery extends QueryOf<'RECURSIVE_CTE_NODE'> {
   readonly cte_name: string
 }
 

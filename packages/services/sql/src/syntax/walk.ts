@@ -4,12 +4,11 @@ import type { Expression, Query, TableRef } from './tree.ts'
 
 const isObject = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null
 
-export const isExpression = (value: unknown): value is Expression => isObject(value) && 'class' in value
+const isExpression = (value: unknown): value is Expression => isObject(value) && 'class' in value
 
 export const isQuery = (value: unknown): value is Query => isObject(value) && 'cte_map' in value
 
-export const isTableRef = (value: unknown): value is TableRef =>
-  isObject(value) && 'sample' in value && 'alias' in value
+const isTableRef = (value: unknown): value is TableRef => isObject(value) && 'sample' in value && 'alias' in value
 
 /** Visits parents before their children. If `visit` returns false, the children of that node are skipped. */
 export function walk(root: unknown, visit: (node: object) => boolean | void): void {

@@ -64,9 +64,14 @@ test.each([
 test.each<[QueryText['kind'], string, string]>([
   ['stream', `FROM ${counts}`, 'Use CREATE MATERIALIZED VIEW'],
   ['stream', 'FROM c', 'history(topic)'],
+  ['stream', 'FROM a QUALIFY row_number() OVER (PARTITION BY k ORDER BY t) = 1', 'DISTINCT ON (key)'],
   ['view', 'FROM a', 'Use CREATE STREAM'],
   ['view', 'SELECT count(*) FROM a GROUP BY k, lower(g)', 'Add k, lower(g).'],
-  ['view', 'SELECT k, v FROM a QUALIFY row_number() OVER (PARTITION BY k ORDER BY v) <= 2', 'Add row_number().'],
+  [
+    'view',
+    'SELECT k, v FROM a QUALIFY row_number() OVER (PARTITION BY k ORDER BY v) <= 2',
+    'Add row_number() OVER (…) AS place.'
+  ],
   ['view', 'SELECT k, v, count(*) FROM a GROUP BY k', 'The column v must be in GROUP BY'],
   ['view', 'SELECT k, sum(g) FROM a GROUP BY k', "'sum(VARCHAR)'"],
   ['view', 'SELECT k FROM a WHERE count(*) > 1 GROUP BY k', 'WHERE cannot contain'],

@@ -12,7 +12,7 @@ export function streamOutput(plan: PlanBuilder, stage: Stage, columns: readonly 
   if (stage.isUpdating)
     throw new SqlError(
       'invalid',
-      'The rows of this query change after they are written, and a stream can only append. Use CREATE MATERIALIZED VIEW. For a stream, group by the window_start of tumble(…), or read a compacted topic with history(topic).'
+      'The rows of this query change after they are written, and a stream can only append. Use CREATE MATERIALIZED VIEW. For a stream, group by the window_start of tumble(…), read a compacted topic with history(topic), or remove duplicates with SELECT DISTINCT ON (key) and no ORDER BY.'
     )
   const { origin } = stage
   // A step may close many windows. They are written in order, so that a query that reads them finds none late.

@@ -27,7 +27,7 @@ export interface WindowColumn {
 }
 
 /** The metadata columns of the record that a row comes from. */
-export interface Origin {
+interface Origin {
   readonly timestamp: Id
   readonly key: Id
   readonly partition: Id

@@ -22,7 +22,7 @@ export async function withWindowFunctions(
     if (call.class !== 'WINDOW' || ids.has(fingerprint(call))) continue
     const position = call.query_location
     const sql = await analyzer.print(call)
-    const id = analyzer.addColumn(await analyzer.typeOf(sql, position), `${call.function_name}()`)
+    const id = analyzer.addColumn(await analyzer.typeOf(sql, position), `${call.function_name}() OVER (…) AS place`)
     // With an ORDER BY among its arguments, row_number() numbers the rows of a frame instead.
     const name = call.arg_orders.length > 0 ? `${call.function_name} with ORDER BY` : call.function_name.toLowerCase()
     relation = { kind: 'over', ...(await clauseOf(analyzer, relation, call)), id, sql, name, position }

@@ -40,7 +40,7 @@ export interface Scan {
   readonly columns: readonly NamedColumn[]
 }
 
-export interface Filter {
+interface Filter {
   readonly kind: 'filter'
   readonly input: Relation
   readonly condition: Condition
@@ -54,7 +54,7 @@ export interface Computed {
 }
 
 /** Adds columns, and keeps those of its input. */
-export interface Extend {
+interface Extend {
   readonly kind: 'extend'
   readonly input: Relation
   readonly items: readonly Computed[]

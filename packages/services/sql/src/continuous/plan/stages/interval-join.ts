@@ -50,25 +50,25 @@ export function intervalJoin(plan: PlanBuilder, written: Sides): Stage {
       }
       const a = arrivals(left, bound.left, 'left')
       const b = arrivals(right, bound.right, 'right')
-      const lefts = new State(plan, 'left_rows', [a.rowId], a.columns)
-      const rights = new State(plan, 'right_rows', [b.rowId], b.columns)
+      const leftRows = new State(plan, 'left_rows', [a.rowId], a.columns)
+      const rightRows = new State(plan, 'right_rows', [b.rowId], b.columns)
       const inner = { ...sides, type: 'INNER' } as const
       const selected = list(union(needed, [a.rowId]))
-      rights.insert(b.rows)
+      rightRows.insert(b.rows)
       const pairs = plan.table(
-        `SELECT ${selected} FROM ${joinSql(inner, a.rows, rights.name)} UNION ALL SELECT ${selected} FROM ${joinSql(inner, lefts.name, b.rows)}`
+        `SELECT ${selected} FROM ${joinSql(inner, a.rows, rightRows.name)} UNION ALL SELECT ${selected} FROM ${joinSql(inner, leftRows.name, b.rows)}`
       )
-      lefts.insert(a.rows)
-      rights.delete(`${bound.right} < ${watermark(leftDelay - bound.lower)}`)
+      leftRows.insert(a.rows)
+      rightRows.delete(`${bound.right} < ${watermark(leftDelay - bound.lower)}`)
       const hasExpired = `${bound.left} < ${watermark(rightDelay + bound.upper)}`
       plan.shapes.add('join of streams')
       if (!isOuter) {
-        lefts.delete(hasExpired)
+        leftRows.delete(hasExpired)
         return appended(pairs)
       }
       const matched = new State(plan, 'matched', [a.rowId], [])
       matched.insert(plan.table(`SELECT ${a.rowId} FROM ${pairs} EXCEPT FROM ${matched.name}`))
-      const expired = lefts.take(hasExpired)
+      const expired = leftRows.take(hasExpired)
       const unmatched = plan.table(`FROM ${expired} ANTI JOIN ${matched.name} USING (${a.rowId})`)
       matched.remove(expired)
       return appended(`(FROM ${pairs} UNION ALL BY NAME FROM ${unmatched})`)
