@@ -13,10 +13,11 @@ let cluster: TestCluster
 beforeAll(async () => {
   cluster = await startTestCluster({ brokers: 1 })
   // Each partition has 30 records. Their timestamps, in seconds since 1970, mostly grow but are not in order.
+  // They all have six digits, because kafkajs sorts them as text to find the maximum for a batch's header.
   const messages = Array.from({ length: RECORDS }, (_, n) => ({
     partition: n % 3,
     key: `k${n % 7}`,
-    timestamp: String((n % 11 === 5 ? (n * 37) % RECORDS : n) * 1000 + 1000),
+    timestamp: String((n % 11 === 5 ? (n * 37) % RECORDS : n) * 1000 + 101_000),
     value: n % 13 === 12 ? null : JSON.stringify({ n })
   }))
   for (const [topic, configs] of [
@@ -34,12 +35,13 @@ test.each([
   ['t WHERE _partition IN (0, 2) AND _offset >= 20', 20],
   ['t WHERE _offset = 3 OR _offset = 5', 9],
   ['(SELECT _offset AS o FROM t) WHERE o BETWEEN 10 AND 11', 6],
-  ["t WHERE _timestamp > '1970-01-01 00:01:29'", 1],
+  ["t WHERE _timestamp > '1970-01-01 00:03:09'", 1],
   ['t WHERE _timestamp > now() - INTERVAL 1 HOUR', 0],
   ['t WHERE now() - INTERVAL 1 HOUR <= _timestamp AND n > 0 AND _partition = 1', 0],
-  ['t WHERE _timestamp BETWEEN to_timestamp(90) AND now()', 1],
+  ['t WHERE _timestamp BETWEEN to_timestamp(190) AND now()', 1],
+  ['t WHERE _partition = 1 AND _timestamp > to_timestamp(108)', 27],
   ['t WHERE _timestamp < now()', RECORDS],
-  ["t WHERE _timestamp < '1970-01-01 00:00:05'", RECORDS],
+  ["t WHERE _timestamp < '1970-01-01 00:01:45'", RECORDS],
   ["t WHERE _key = 'k1'", RECORDS],
   ['t WHERE _partition = 1 OR n = 3', RECORDS],
   ['t a JOIN t b USING (n) WHERE a._partition = 0 AND b._offset < 2', 36],
@@ -70,7 +72,7 @@ function conditionOn(...aliases: string[]): fc.Arbitrary<string> {
   const operands: [string, fc.Arbitrary<number | string>][] = [
     ['_partition', fc.integer({ min: -1, max: 3 })],
     ['_offset', fc.oneof(fc.integer({ min: -1, max: 31 }), fc.constantFrom(7.5, '1e30', "'nan'::DOUBLE", 'NULL'))],
-    ['_timestamp', time.map(([seconds, micros, cast]) => `make_timestamp(${seconds * 1e6 + micros})${cast}`)],
+    ['_timestamp', time.map(([seconds, micros, cast]) => `make_timestamp(${(100 + seconds) * 1e6 + micros})${cast}`)],
     ['n', fc.nat(RECORDS)]
   ]
   const form = fc.constantFrom(

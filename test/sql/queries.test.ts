@@ -197,6 +197,8 @@ describe('errors', () => {
   test.each([
     ["SELECT 'é'\nFROM bids WHERE AND", 400, 'Syntax error', 2, 17],
     ['SELECT 1 FROM\n  bidz', 404, 'Did you mean bids?', 2, 3],
+    ['FROM bids b EMIT CHANGES', 400, 'gregor sql --follow', 1, 13],
+    ["FROM bids WHERE _timestamp > '2026-01-01T10:00:00+02:00'", 400, 'Write TIMESTAMPTZ', 1, 30],
     ['FROM BIDS', 404, 'Did you mean bids?', 1, 6],
     ['FROM shop.eu-1', 400, 'double quotes: "shop.eu-1"', 1, 13],
     ['SELECT id,\n  prise FROM bids', 400, 'Column prise does not exist. Did you mean price?', 2, 3],
@@ -207,6 +209,10 @@ describe('errors', () => {
       status,
       error: { message: expect.stringContaining(message), line, column }
     })
+  })
+
+  test('a message does not advise changing a setting', async () => {
+    expect((await trySql(cluster, 'SELECT 1 // 0')).error?.message).toMatch(/^(?![^]*SET )[^]*zero/i)
   })
 
   test('a failure after the first rows is the last line', async () => {

@@ -32,7 +32,7 @@ const varchars = (...names: string[]): Column[] => names.map((name) => ({ name, 
 /** Runs a query that ends, or SHOW TABLES or DESCRIBE, and writes its columns and rows. */
 export async function runSelect(options: SelectOptions, text: string): Promise<void> {
   const { context, db, writer } = options
-  const original = await parseSelect(db, text).catch((error: unknown) => Promise.reject(withQuotingHint(error, text)))
+  const original = await parseSelect(db, text).catch((error: unknown) => Promise.reject(withSyntaxHint(error, text)))
   checkSelect(original)
   const inspection = inspectionOf(original)
   if (inspection?.kind === 'tables') {
@@ -104,9 +104,20 @@ function columnAdviceFor(views: readonly TopicView[]): string {
   return views.length === 0 ? '' : `DESCRIBE ${asTyped(views[0]!.snapshot.table.topic)} lists the columns.`
 }
 
-/** Many topic names have a dash, which SQL reads as a minus sign. */
-function withQuotingHint(error: unknown, text: string): unknown {
+/** The syntax of ksqlDB and Flink. */
+const dialectHints = [
+  [/\bEMIT\s+(?:CHANGES|FINAL)\b/i, 'To keep receiving results, leave out EMIT and use `gregor sql --follow`.'],
+  [
+    /\bWINDOW\s+(?:TUMBLING|HOPPING|SESSION)\b|\bDESCRIPTOR\s*\(/i,
+    'Write a window as FROM tumble(topic, _timestamp, INTERVAL 1 MINUTE).'
+  ]
+] as const
+
+function withSyntaxHint(error: unknown, text: string): unknown {
   if (!(error instanceof SqlError) || error.position === undefined) return error
+  const hint = dialectHints.find(([pattern]) => pattern.test(text))?.[1]
+  if (hint !== undefined) return new SqlError(error.kind, `${error.message} ${hint}`, error.position)
+  // Many topic names have a dash, which SQL reads as a minus sign.
   const name = /\b(?:FROM|JOIN|DESCRIBE)\s+([\w.]+)$/i.exec(
     text.slice(Math.max(error.position - 300, 0), error.position)
   )?.[1]

@@ -1,5 +1,5 @@
 import { SqlError } from '../sql-error.ts'
-import type { Query } from './tree.ts'
+import type { Expression, Query } from './tree.ts'
 import { expressionsIn, isQuery, tableRefsIn, walk } from './walk.ts'
 
 /**
@@ -40,6 +40,23 @@ function checkQueries(root: Query): void {
   })
 }
 
+const timeWithOffset = /^\d{4}-\d\d-\d\d[T ][\d:.]+ ?[+-](?!00(?::?00)?$)\d\d(?::?\d\d)?$/
+
+/** DuckDB drops the UTC offset when it converts a string to TIMESTAMP, but the offsets in records are applied. */
+function checkTimeLiterals(expression: Expression): void {
+  let operands: readonly Expression[] = []
+  if (expression.class === 'COMPARISON') operands = [expression.left, expression.right]
+  else if (expression.class === 'BETWEEN') operands = [expression.lower, expression.upper]
+  else if (expression.class === 'OPERATOR' && expression.type.endsWith('_IN')) operands = expression.children
+  else if (expression.class === 'CAST' && /^timestamp$/i.test(expression.type_expr.type_name))
+    operands = [expression.child]
+  for (const operand of operands) {
+    if (operand.class !== 'CONSTANT' || !timeWithOffset.test(operand.literal.text)) continue
+    const message = `A TIMESTAMP would ignore this UTC offset. Write TIMESTAMPTZ '${operand.literal.text}', or add ::VARCHAR to compare text.`
+    throw new SqlError('invalid', message, operand.query_location)
+  }
+}
+
 /** Throws if a query calls a function that could reach anything but topics. */
 export function checkSelect(query: Query): void {
   checkQueries(query)
@@ -49,6 +66,7 @@ export function checkSelect(query: Query): void {
     throw new SqlError('forbidden', message, table.query_location)
   }
   for (const expression of expressionsIn(query)) {
+    checkTimeLiterals(expression)
     if (expression.class === 'PARAMETER')
       throw new SqlError(
         'unsupported',

@@ -30,12 +30,18 @@ export interface FailedQuery {
   readonly columnAdvice: string
 }
 
+/** DuckDB may advise changing a setting, which a query cannot do. */
+const lockedAdvice = /(?<=[.\n])[^.\n]*\bSET \w+ ?=.*/g
+
 const UNKNOWN_COLUMN =
   /^(?:Referenced column|.* does not have a column named|Could not find key) "(.*?)"(?: not found| in struct|$)/m
 
 /** Rewords DuckDB's message, and finds the position in the user's text. */
 export function explainFailure(failure: EngineFailure, query: FailedQuery): SqlError {
-  const message = failure.exception_message.replace(/\n+LINE \d+:[^]*/, '').trim()
+  const message = failure.exception_message
+    .replace(/\n+LINE \d+:[^]*/, '')
+    .replace(lockedAdvice, '')
+    .trim()
   const column = UNKNOWN_COLUMN.exec(message)?.[1]
   if (column === undefined)
     return new SqlError('invalid', message, positionOf(query.original, nameAt(query.rewritten, failure)))

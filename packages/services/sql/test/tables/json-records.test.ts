@@ -156,7 +156,7 @@ describe('values', () => {
       x: fc.jsonValue({ maxDepth: 2 })
     })
     const damaged = fc
-      .tuple(value, fc.nat(), fc.constantFrom('', '', ...'",:\\{}[]0-.e \n'), fc.nat(1))
+      .tuple(value, fc.nat(), fc.constantFrom('', '', ...'",:\\{}[]0-.e \n'.split('')), fc.nat(1))
       .map(([object, at, inserted, removed]) => {
         const characters = Array.from(JSON.stringify(object))
         return characters.toSpliced(at % characters.length, removed, inserted).join('')

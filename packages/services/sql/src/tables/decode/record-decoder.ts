@@ -123,6 +123,7 @@ export class RecordDecoder {
     header: BatchHeader,
     range: { readonly partition: number; readonly from: number; readonly end: number; index: number }
   ): Promise<void> | undefined {
+    const { _error: errors } = this.#metadata
     const { _partition: partitions, _offset: offsets, _timestamp: timestamps, _headers: headers } = this.#metadata
     const isAppendTime = hasLogAppendTime(header.attributes)
     for (; range.index < records.length && !this.#isFull(); range.index++) {
@@ -143,14 +144,14 @@ export class RecordDecoder {
       this.#setKey(row, bytes, record, key)
       const problem = this.#setValue(row, bytes, record, value)
       if (problem === undefined) continue
-      this.#metadata._error?.setText(row, problem)
+      errors?.setText(row, problem)
       this.#options.onBadRecord(range.partition, offset, problem)
     }
     return undefined
   }
 
   #setKey(row: number, bytes: Buffer, { keyStart, keyBytes }: SkimmedRecord, decoded: Decoded): void {
-    const keys = this.#metadata._key
+    const { _key: keys } = this.#metadata
     if (keys === undefined || keyBytes < 0) return
     if (decoded?.ok !== true) return setPrintable(keys, row, bytes, keyStart, keyStart + keyBytes)
     const json = decoded.value
@@ -168,7 +169,7 @@ export class RecordDecoder {
     const problem = isUndecodable
       ? `the value cannot be decoded: ${decoded.error}`
       : reader.read(row, bytes, start, end)
-    const values = this.#metadata._value
+    const { _value: values } = this.#metadata
     if (values !== undefined && (isUndecodable || !reader.isDeletion)) setPrintable(values, row, bytes, start, end)
     return problem
   }

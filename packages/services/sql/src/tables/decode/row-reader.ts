@@ -38,7 +38,10 @@ export class RowReader {
     const root = this.#root
     const cursor = this.#cursor
     this.isDeletion = false
-    if (root instanceof StringVector) return void setPrintable(root, row, bytes, start, end)
+    if (root instanceof StringVector) {
+      setPrintable(root, row, bytes, start, end)
+      return undefined
+    }
     if (this.#table.wholeValue !== undefined && this.#table.columns.length === 0) return undefined
     cursor.reset(bytes, start, end)
     try {
