@@ -39,7 +39,8 @@ test('joining the lines of a statement drops its comments, and keeps its strings
 test('finds the place of a failure in the whole script', () => {
   const script = 'SELECT 1;\r\nSELECT 2; SELECT a\r\n  FORM t;'
   const statement = splitStatements(script)[2]!
-  const at = (line: number, column: number) => positionOf(script, statement, { kind: 'syntax', message: '', line, column })
+  const at = (line: number, column: number) =>
+    positionOf(script, statement, { kind: 'syntax', message: '', line, column })
   expect(at(1, 8)).toMatchObject({ line: 2, before: 'SELECT 2; SELECT ', after: 'a' })
   expect(at(2, 3)).toEqual({ index: script.indexOf('FORM'), line: 3, before: '  ', after: 'FORM t;' })
 })
