@@ -12,7 +12,7 @@ if [ "$(cat "$folder/versions" 2>/dev/null)" != "$version $connector" ]; then
   "$folder/venv/bin/pip" install --quiet --disable-pip-version-check --no-deps --target "$folder/package" \
     "apache-flink-libraries==$version"
   mv "$folder/package/pyflink/lib" "$folder/lib"
-  rm -rf "$folder/venv" "$folder/package" "$folder"/lib/flink-{scala,cep}*.jar
+  rm -rf "$folder/venv" "$folder/package" "$folder"/lib/flink-scala*.jar
   for artifact in "flink-sql-gateway:$version" "flink-sql-connector-kafka:$connector"; do
     (cd "$folder" && mvn -q -B dependency:copy -Dartifact="org.apache.flink:$artifact" -DoutputDirectory=lib)
   done

@@ -26,4 +26,20 @@ export function addSql(program: Command): void {
         return run.bind(undefined, sqlTerminal())
       })
     )
+  clusterCommand(sql, 'flink', 'print a continuous query as Flink SQL, or hand it over to Apache Flink')
+    .argument('<name>', 'the continuous query; with --select, the output topic')
+    .option('--gateway <url>', "pause the query, and submit the job to Flink's SQL gateway at this URL")
+    .option('--select <select>', 'translate this SELECT instead of an existing query')
+    .option('--key <columns>', 'with --select: keep one row for each value of these columns, as a view does')
+    .option('--kafka-properties <file>', "properties for Flink's Kafka clients, such as bootstrap.servers and a login")
+    .addOption(adminOption())
+    .action(
+      clusterAction(async () => {
+        const [{ flink }, { flinkGateway }] = await Promise.all([
+          import('../commands/sql/flink.ts'),
+          import('../io/flink-gateway.ts')
+        ])
+        return flink.bind(undefined, flinkGateway)
+      })
+    )
 }

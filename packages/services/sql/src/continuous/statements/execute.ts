@@ -1,5 +1,6 @@
 import type { ChildContext } from '@gregor/jobs'
 import type { AppendableDatabase, Column } from '../../engine/database.ts'
+import { isFlinkStatement, showFlinkJob } from '../../flink/statement.ts'
 import { SqlError } from '../../sql-error.ts'
 import { askBroker, type QueryStatus } from '../calls.ts'
 import { kindText, rejectedTopicOf } from '../query-config.ts'
@@ -17,6 +18,10 @@ export async function executeStatement(
   database: AppendableDatabase,
   text: string
 ): Promise<Done | Listing> {
+  if (isFlinkStatement(text)) {
+    const statements = await showFlinkJob(context, database, text)
+    return { columns: [{ name: 'statement', type: 'VARCHAR' }], rows: statements.map((statement) => [statement]) }
+  }
   const statement = parseStatement(text)
   if (statement.type === 'create') return createQuery(context, database, statement)
   if (statement.type === 'drop') return dropQuery(context, statement)

@@ -1,0 +1,86 @@
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { type FlinkQuery, flinkStatements, type Need } from '../../src/flink/job.ts'
+import { DuckDatabase } from '../../src/io/duckdb.ts'
+
+const columns = Object.entries({ id: 'BIGINT', price: 'DOUBLE', dateTime: 'TIMESTAMP', note: 'VARCHAR' }).map(
+  ([name, type]) => ({ name, type })
+)
+const tables = new Map(
+  ['bids', 'asks', 'users'].map((topic) => [topic, { topic, columns, isCompacted: topic === 'users' }])
+)
+const progress = {
+  offsets: new Map([
+    ['bids', [5, 6]],
+    ['asks', [7]]
+  ]),
+  watermarkMs: 600_000
+}
+
+let db: DuckDatabase
+beforeAll(async () => void (db = await DuckDatabase.open()))
+afterAll(() => db.close())
+
+async function translate(select: string, query: Partial<FlinkQuery> = {}): Promise<{ insert: string; needs: Need[] }> {
+  const needs: Need[] = []
+  const statements = await flinkStatements(
+    db,
+    { name: 'out', select, options: {}, key: undefined, tables, keyColumns: new Map(), progress, ...query },
+    { bootstrapServers: 'broker:9092', offsetsOf: (_, need) => Promise.resolve((needs.push(need), [0])) }
+  )
+  return { insert: statements.at(-1)!, needs }
+}
+
+test('names are quoted as the topic spells them, and a division keeps its fraction', async () => {
+  const { insert } = await translate('SELECT DATETIME AS "a`b", ID / 2 AS half FROM bids')
+  expect(insert).toContain('`t1`.`__dateTime` AS `a``b`')
+  expect(insert).toContain('(CAST(`t1`.`id` AS DOUBLE) / CAST(2 AS DOUBLE)) AS `half`')
+})
+
+describe('where the job starts', () => {
+  const windows =
+    'SELECT window_start, count(*) AS n FROM hop(bids, dateTime, INTERVAL 10 SECONDS, INTERVAL 1 MINUTE) GROUP BY ALL'
+
+  test('a query without state continues at its offsets', async () => {
+    expect((await translate('SELECT id FROM bids WHERE price > 1')).needs).toEqual([{ from: 'committed' }])
+  })
+
+  test('windows are read again from the oldest open one, and closed ones are not written', async () => {
+    const { insert, needs } = await translate(windows)
+    expect(needs).toEqual([{ from: 'time', timeMs: 540_000 }])
+    expect(insert).toContain("`window_end` > TIMESTAMP '1970-01-01 00:10:00.000'")
+  })
+
+  test('a running total of windows needs all windows', async () => {
+    const { insert, needs } = await translate(`SELECT n, count(*) AS times FROM (${windows}) GROUP BY n`, {
+      key: ['n']
+    })
+    expect(needs).toEqual([{ from: 'beginning' }])
+    expect(insert).not.toContain('__is_new')
+  })
+
+  test('a join of streams writes a pair only if one of its records is unread', async () => {
+    const { insert, needs } = await translate('SELECT b.id FROM bids b JOIN asks a USING (id)', {
+      options: { retentionMs: 30_000 }
+    })
+    expect(needs).toEqual([
+      { from: 'time', timeMs: 570_000 },
+      { from: 'time', timeMs: 570_000 }
+    ])
+    expect(insert).toMatch(/WHEN 0 THEN 5 WHEN 1 THEN 6 ELSE 0 END\) OR .* WHEN 0 THEN 7 ELSE 0 END/)
+  })
+})
+
+test.each([
+  ['SELECT md5(note) FROM bids', 'md5(VARCHAR)'],
+  ['SELECT median(price) FROM bids', 'median(DOUBLE)'],
+  ['SELECT substring(note, -1) FROM bids', 'substring(VARCHAR, -1)'],
+  ['SELECT price::VARCHAR FROM bids', 'a cast from DOUBLE to VARCHAR'],
+  ["SELECT dateTime + INTERVAL '1 month' FROM bids", 'the interval "1 month"'],
+  ['SELECT _headers FROM bids', 'the column _headers'],
+  ['SELECT lag(id) OVER (ORDER BY id) FROM bids', 'lag()'],
+  ['SELECT id FROM bids ANTI JOIN users USING (id)', 'ANTI JOIN'],
+  ['SELECT b.id FROM bids b JOIN users u USING (note)', 'only by its record key'],
+  ['SELECT DISTINCT id FROM bids', 'would repeat them']
+])('%s is refused', async (select, reason) => {
+  await expect(translate(select)).rejects.toThrow(reason)
+})
