@@ -192,7 +192,7 @@ describe('records', () => {
           '0',
           String(1 + 501 * index),
           cause,
-          expect.stringMatching(/\w+ \w+/)
+          expect.stringMatching(/^(?!.*__c\d)\w+ \w+/)
         ])
       )
       await run('DROP STREAM parsed')

@@ -57,7 +57,7 @@ export class InputPartition {
     return this.position < this.fetchOffset
   }
 
-  /** If the response had records of other partitions, it may have had no room left for this one. */
+  /** If the response had records of other partitions, it may have had no space left for this one. */
   accept(fetch: Fetch, { startedAtMs, hadRecords }: { startedAtMs: number; hadRecords: boolean }): void {
     const isEmpty = fetch.nextOffset === this.fetchOffset
     this.isCutShort = hadRecords && fetch.nextOffset < fetch.highWatermark

@@ -4,7 +4,7 @@ import type { PackedRows } from './packed-rows.ts'
 import { logEnds, readCommitted } from './read-committed.ts'
 import { FUTURE_MS_MAX } from './watermark.ts'
 
-/** Leaders refuse timestamps that are an hour ahead. Half of that leaves room for differences between clocks. */
+/** Leaders refuse timestamps that are an hour ahead. Half of that leaves space for differences between clocks. */
 const TIMESTAMP_AHEAD_MS_MAX = FUTURE_MS_MAX / 2
 
 /** Turns the results of steps into records of the output topic. */

@@ -104,5 +104,5 @@ async function hasRowsOf(
 const unusable = (reason: string): SqlError =>
   new SqlError(
     'invalid',
-    `The query's state ${reason}. Run its statement again with CREATE OR REPLACE to compute it anew.`
+    `The query's state ${reason}. Run its statement again with CREATE OR REPLACE to compute it again.`
   )

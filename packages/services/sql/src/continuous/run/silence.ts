@@ -13,7 +13,7 @@ const IN_TRANSIT_MS = 2000
 export class SilenceWatch {
   readonly #context: ChildContext
   readonly #watermark: Watermark<InputPartition>
-  /** The last answer about each topic. It is null if no query writes the topic. */
+  /** The last response about each topic. It is null if no query writes the topic. */
   readonly #upstream = new Map<string, (UpstreamProgress & { readonly atMs: number }) | null>()
 
   constructor(context: ChildContext, watermark: Watermark<InputPartition>) {
@@ -43,7 +43,7 @@ export class SilenceWatch {
     }
   }
 
-  /** The answer may need another broker, so steps do not wait for it. Until it arrives, no silence is confirmed. */
+  /** The response may need another broker, so steps do not wait for it. Until it arrives, no silence is confirmed. */
   #ask(topic: string): void {
     const unknown = { isCurrent: false, watermarkMs: null }
     this.#upstream.set(topic, { ...unknown, atMs: Infinity })

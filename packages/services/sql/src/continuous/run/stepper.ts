@@ -100,8 +100,16 @@ function classified(error: unknown): unknown {
   if (error instanceof SqlError || error instanceof KafkaError || ENGINE_FAILURE.test(line)) return error
   const message = /[A-Z][\w ]* Error: .*/.exec(line)?.[0]
   if (message === undefined) return error
-  return new StepError(isOutOfMemory(error) ? undefined : 'expression', message.slice(0, 500))
+  return new StepError(isOutOfMemory(error) ? undefined : 'expression', userText(message))
 }
+
+/** Leaves out the plan's names for columns, and advice about settings that users cannot change. */
+const userText = (message: string): string =>
+  message
+    .replace(/ when casting from source column __c\d+/, '')
+    .replace(/,? or SET \w+.*/, '')
+    .replaceAll(/\b__c\d+\b/g, '…')
+    .slice(0, 500)
 
 const setTimes = (previousMs: number, watermarkMs: number): string =>
   `CREATE OR REPLACE TEMP TABLE ${STEP_TIMES} AS

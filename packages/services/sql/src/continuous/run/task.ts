@@ -28,7 +28,7 @@ export async function runQueryTask(
     await run(context, database)
   } catch (error) {
     if (error instanceof InputLostError) {
-      const effect = config.hasState || config.kind === 'view' ? 'compute it anew from' : 'continue with'
+      const effect = config.hasState || config.kind === 'view' ? 'compute it again from' : 'continue with'
       throw new Error(
         `${error.message} To ${effect} the remaining records, run the query's statement again with CREATE OR REPLACE.`,
         { cause: error }

@@ -50,7 +50,7 @@ export class Watermark<Partition> {
     return this.#partitions.get(partition)?.newestMs ?? -Infinity
   }
 
-  /** Starts the partition's silence anew. */
+  /** Restarts the silence of the partition. */
   noteActivity(partition: Partition, nowMs: number): void {
     const time = this.#partitions.get(partition)!
     time.heardAtMs = time.silentUntilMs = nowMs

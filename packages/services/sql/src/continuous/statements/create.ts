@@ -68,8 +68,8 @@ export async function createQuery(
   if (continued !== undefined) return { message: `Replaced ${subject}. It continues where it was.`, warnings }
   const effect =
     kind === 'view'
-      ? 'Its rows are deleted and computed anew'
-      : 'Its results are computed anew, and follow the earlier ones in the topic'
+      ? 'Its rows are deleted and computed again'
+      : 'Its results are computed again, and follow the earlier ones in the topic'
   return { message: `Replaced ${subject}. ${effect}.` }
 }
 

@@ -46,7 +46,8 @@ const queryColumns: readonly (readonly [name: string, type: string, valueOf: (qu
   ['watermark', 'TIMESTAMP', ({ details }) => details['watermark']],
   ['state_bytes', 'BIGINT', ({ details }) => details['stateBytes']],
   ['rejected', 'BIGINT', ({ details }) => details['rejectedRecords']],
-  ['error', 'VARCHAR', ({ error }) => error]
+  // A job remembers its last error after it has recovered.
+  ['error', 'VARCHAR', ({ state, error }) => (state === 'running' ? null : error)]
 ]
 
 async function dropQuery(

@@ -12,7 +12,7 @@ import { logEnds, readCommitted } from '../run/read-committed.ts'
 import { CAUSE_HEADER } from '../run/rejected.ts'
 import type { CreateStatement } from './parse.ts'
 
-/** Room for the headers that are added to a rejected record. */
+/** Space for the headers that are added to a rejected record. */
 const REJECTION_BYTES = 4096
 
 export interface OutputTopic {

@@ -29,7 +29,7 @@ export type Statement =
   | { readonly type: 'show-queries' }
   | (Named & { readonly type: 'show-create' })
 
-/** Leaves room for the suffixes of the topics that are named after the query. */
+/** Leaves space for the suffixes of the topics that are named after the query. */
 const NAME_LENGTH_MAX = 180
 
 /** Whether the statement manages continuous queries. All other statements are parsed by DuckDB. */

@@ -1,0 +1,56 @@
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { http, urlOf } from '../support/http.ts'
+import { settingsFor } from '../support/server-with-users.ts'
+import { admin, eventualRows, sorted, untilJob } from './support/continuous.ts'
+import { sql, trySql } from './support/sql.ts'
+
+const [root, alice, bob] = [{ user: 'admin:secret' }, { user: 'alice:secret' }, { user: 'bob:secret' }]
+let cluster: TestCluster
+
+beforeAll(async () => {
+  const users = ['alice', 'bob'].map((name) => ({ name, permissions: [] }))
+  cluster = await startTestCluster({ brokers: 1, settings: settingsFor(users) })
+})
+afterAll(() => cluster.dispose())
+
+async function setAcl(change: 'grant' | 'withdraw', operation: string, name: string): Promise<void> {
+  const acls = [{ principal: 'User:alice', operation, resource: 'topic', name, prefixed: true }]
+  await admin(cluster, change === 'grant' ? 'POST /acls' : 'POST /acls/remove', { ...root, json: { acls } })
+}
+
+async function pay(amount: number): Promise<void> {
+  expect((await http(`${urlOf(cluster)}/v1/topics/payments`, { ...root, json: { amount } })).status).toBeLessThan(300)
+}
+
+test("a query needs its owner's permissions, and loses nothing while they are withdrawn", async () => {
+  await admin(cluster, 'POST /topics', { ...root, json: { topic: 'payments', partitions: 1 } })
+  await pay(1)
+  const create = 'CREATE MATERIALIZED VIEW total AS SELECT sum(amount) AS amount FROM payments'
+  const needed = [
+    ['Read', 'payments'],
+    ['Write', 'total'],
+    ['Read', 'total'],
+    ['Create', 'total']
+  ] as const
+  for (const [operation, name] of needed) {
+    expect((await trySql(cluster, create, alice)).status).toBe(403)
+    await setAcl('grant', operation, name)
+  }
+  await sql(cluster, create, alice)
+  expect(await eventualRows(cluster, 'FROM total', [[1]], alice)).toEqual(sorted([[1]]))
+  expect((await sql(cluster, 'SHOW QUERIES', bob)).rows).toEqual([])
+  for (const statement of ['SHOW CREATE total', 'DROP MATERIALIZED VIEW total'])
+    expect((await trySql(cluster, statement, bob)).error).toBeDefined()
+
+  let total = 1
+  for (const [operation, name] of needed.slice(0, 2)) {
+    await setAcl('withdraw', operation, name)
+    await pay(10)
+    await untilJob(cluster, 'total', ({ error }) => /authoriz|permission/i.test(error ?? ''), root)
+    await setAcl('grant', operation, name)
+    total += 10
+    expect(await eventualRows(cluster, 'FROM total', [[total]], alice)).toEqual(sorted([[total]]))
+    await untilJob(cluster, 'total', ({ state }) => state === 'running', root)
+  }
+}, 180_000)
