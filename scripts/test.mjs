@@ -20,7 +20,8 @@ const fewSeeds = {
   CRASH_SEEDS: '3',
   DAMAGE_STEP: '11',
   QUORUM_SEEDS: '3',
-  RAFT_RUNS: '60'
+  RAFT_RUNS: '60',
+  SQL_QUERY_STEP: '4'
 }
 
 /**

@@ -10,6 +10,10 @@ import { tables } from './tables.ts'
 /** A run takes about 50 ms for each query. The quick suite makes one. */
 const RUNS = Number(process.env['GREGOR_SQL_RUNS'] ?? 3)
 
+/** The quick suite tests only every few queries. */
+const QUERY_STEP = Number(process.env['SQL_QUERY_STEP'] ?? 1)
+const chosen = cases.filter((_, index) => index % QUERY_STEP === 0)
+
 const orNull = <T>(values: fc.Arbitrary<T>): fc.Arbitrary<T | null> => fc.option(values, { freq: 8 })
 const record = fc.record({
   k: orNull(fc.nat(3)),
@@ -55,7 +59,7 @@ beforeAll(async () => {
 })
 afterAll(() => db.close())
 
-test.each(cases)('a $kind ends equal to its SELECT over the accepted records: $select', async (query) => {
+test.each(chosen)('a $kind ends equal to its SELECT over the accepted records: $select', async (query) => {
   const plan = await planQuery(db, query, tables)
   const property = fc.asyncProperty(steps, async (all) => {
     const runner = new PlanRunner(db, plan, query.kind)
