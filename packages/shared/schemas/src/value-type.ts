@@ -25,7 +25,7 @@ export type ValueType =
   | { readonly kind: 'map'; readonly element: ValueType }
   | { readonly kind: 'record'; readonly fields: readonly ValueField[] }
 
-export interface ValueField {
+interface ValueField {
   readonly name: string
   readonly type: ValueType
   readonly aliases?: readonly string[]

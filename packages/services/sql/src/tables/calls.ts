@@ -10,7 +10,7 @@ export interface TopicFacts {
   readonly hasLogAppendTime: boolean
 }
 
-export interface TopicSchemas {
+interface TopicSchemas {
   /** The newest version of the subject `TOPIC-value`. */
   readonly value: SchemaSource | null
   readonly hasKeySchema: boolean
