@@ -71,7 +71,7 @@ export function intervalLiteral(spanMs: number): string {
 
 export type Options = Readonly<Record<string, string>>
 
-export const optionLines = (options: Options): string =>
+const optionLines = (options: Options): string =>
   Object.entries(options)
     .map(([name, value]) => `  ${quoteText(name)} = ${quoteText(value)}`)
     .join(',\n')

@@ -63,7 +63,7 @@ export const translations: readonly Translation[] = [
   scalar('ceil ceiling', ['number'], 'CAST(CEIL($1) AS $T)'),
   scalar('round', ['number'], 'CAST(ROUND($1, 0) AS $T)'),
   scalar('round', ['number', /^\d$/], 'CAST(ROUND($1, $2) AS $T)'),
-  scalar('sqrt', ['number'], 'CASE WHEN $1 >= 0 THEN SQRT($1) END'),
+  scalar('sqrt', ['number'], 'SQRT($1)'),
   scalar('pow power ** ^', ['number', 'number'], 'POWER(CAST($1 AS DOUBLE), CAST($2 AS DOUBLE))'),
   // Flink's versions return NULL if any operand is NULL.
   scalar('greatest', ['any', 'any'], 'COALESCE(GREATEST($1, $2), $1, $2)'),

@@ -11,7 +11,7 @@ import {
   untranslatable
 } from './dialect.ts'
 
-export const ROW_TIME = '`__time`'
+const ROW_TIME = '`__time`'
 
 const metadata: Readonly<Record<string, string>> = {
   _key: 'STRING',

@@ -62,7 +62,7 @@ export interface Progress {
   readonly watermarkMs: number | null
 }
 
-export interface Findings {
+interface Findings {
   readonly sources: Source[]
   /** For each operator with state, how far before the watermark it needs its input. Infinity means all input. */
   readonly reachesMs: number[]
