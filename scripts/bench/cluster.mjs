@@ -89,6 +89,7 @@ export async function startCluster({
     startMs,
     ports: brokers.map(({ kafkaPort }) => kafkaPort),
     adminPorts: brokers.map(({ adminPort }) => adminPort),
+    pids: () => processes().map(({ pid }) => pid),
     /** Total CPU seconds of all brokers since they started. */
     cpuSeconds: async () => sum((await usages()).map((usage) => usage.cpuSeconds)),
     /** CPU seconds of each broker. */
