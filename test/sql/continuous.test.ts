@@ -298,7 +298,7 @@ describe('a query that cannot go on', () => {
     TIMEOUT_MS
   )
 
-  test.concurrent(
+  test(
     'sql.state.max.bytes: a query shows the size of its state, and stops at the limit',
     async () => {
       const words = (from: number, count: number) =>

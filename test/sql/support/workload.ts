@@ -4,7 +4,7 @@ import type { TestRecord } from './continuous.ts'
 export const PARTITIONS = 3
 const START_MS = Date.UTC(2024, 0, 1)
 /** The last records have this time, which closes all earlier windows. */
-export const END = '2025-01-01T00:00:00Z'
+const END = '2025-01-01T00:00:00Z'
 
 interface Sources {
   readonly events: string

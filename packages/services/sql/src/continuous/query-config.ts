@@ -29,7 +29,7 @@ export interface InputStart {
   readonly offsets: readonly number[]
 }
 
-export interface QueryOutput {
+interface QueryOutput {
   readonly topicId: string
   readonly columns: readonly Column[]
   /** The columns that make up the record key of a view. */

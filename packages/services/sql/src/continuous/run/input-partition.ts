@@ -3,7 +3,7 @@ import type { BatchHeader } from '@gregor/protocol'
 import type { PlanInput } from '../plan/plan.ts'
 
 /** Consecutive records from one fetch. The first and the last batch may extend beyond the offsets. */
-export interface Slice {
+interface Slice {
   readonly place: TopicPartition
   readonly records: Pick<FetchedRecords, 'bytes' | 'batches' | 'fromOffset'>
   readonly endOffset: number

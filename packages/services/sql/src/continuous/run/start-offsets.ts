@@ -3,7 +3,7 @@ import type { QueryConfig } from '../query-config.ts'
 import type { Checkpoint, SavedPartition } from './checkpoint.ts'
 import { topicReplaced } from './input-errors.ts'
 
-interface Place {
+interface PartitionOfInput {
   readonly input: PlanInput
   readonly topicId: string
   readonly partition: number
@@ -11,7 +11,7 @@ interface Place {
 
 export const savedPartition = (
   checkpoint: Checkpoint | undefined,
-  { input, topicId, partition }: Place
+  { input, topicId, partition }: PartitionOfInput
 ): SavedPartition | undefined =>
   checkpoint?.partitions.find(
     (saved) => saved.topicId === topicId && saved.role === input.role && saved.partition === partition
@@ -24,7 +24,7 @@ export const savedPartition = (
 export function startOffset(
   config: QueryConfig,
   checkpoint: Checkpoint | undefined,
-  place: Place
+  place: PartitionOfInput
 ): number | 'earliest' {
   const { input, topicId, partition } = place
   const start = config.starts.find(({ topic, role }) => topic === input.table.topic && role === input.role)

@@ -7,7 +7,7 @@ import { type PlanInput, STEP_TIMES } from '../plan/plan.ts'
 import type { InputPartition, Portion } from './input-partition.ts'
 import { emptyTable, timestampOf } from './tables.ts'
 
-export type RejectionCause = 'unreadable' | 'no-key' | 'no-time' | 'late' | 'expression' | 'too-large'
+type RejectionCause = 'unreadable' | 'no-key' | 'no-time' | 'late' | 'expression' | 'too-large'
 
 export interface Rejection {
   readonly portion: Portion

@@ -5,7 +5,7 @@ import { type QueryConfig, rejectedTopicOf, SQL_JOB_KIND } from '../../continuou
 import type { Column } from '../../engine/database.ts'
 
 /** Looks a query up regardless of permissions. */
-export async function storedQuery(node: HttpNode, name: string): Promise<JobDefinition<QueryConfig> | undefined> {
+async function storedQuery(node: HttpNode, name: string): Promise<JobDefinition<QueryConfig> | undefined> {
   const job = await jobsOf(node).get(node.self, name)
   return job?.kind === SQL_JOB_KIND ? (job as JobDefinition<QueryConfig>) : undefined
 }
