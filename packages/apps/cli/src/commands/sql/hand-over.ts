@@ -1,7 +1,7 @@
 import { asError } from '@gregor/base'
 import { CommandError } from '../../errors.ts'
 
-export type RunStatement = (statement: string) => Promise<(readonly unknown[])[]>
+type RunStatement = (statement: string) => Promise<(readonly unknown[])[]>
 
 export interface Gateway {
   withSession<Value>(use: (run: RunStatement) => Promise<Value>): Promise<Value>

@@ -35,7 +35,9 @@ const NAME_LENGTH_MAX = 180
 /** Whether the statement manages continuous queries. All other statements are parsed by DuckDB. */
 export function isContinuousStatement(text: string): boolean {
   const scanner = new Scanner(text)
-  return [['CREATE'], ['DROP'], ['SHOW', 'QUERIES'], ['SHOW', 'CREATE'], ['SHOW', 'FLINK']].some((words) => scanner.accept(...words))
+  return [['CREATE'], ['DROP'], ['SHOW', 'QUERIES'], ['SHOW', 'CREATE'], ['SHOW', 'FLINK']].some((words) =>
+    scanner.accept(...words)
+  )
 }
 
 export function parseStatement(text: string): Statement {
