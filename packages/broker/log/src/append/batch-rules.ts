@@ -24,6 +24,9 @@ export function batchRules(header: BatchHeader, config: LogConfig, wallMs: numbe
 
 /** Whether the header alone proves that all records satisfy message.timestamp.{before,after}.max.ms. */
 function isTimely({ baseTimestamp, maxTimestamp, count }: BatchHeader, config: LogConfig, wallMs: number): boolean {
+  // Older versions of Sarama leave the maximum unset. Like Kafka, the broker then computes it from the records, because
+  // retention and lookups by time depend on it.
+  if (maxTimestamp < baseTimestamp) return false
   // The header has the first record's timestamp, but another record may have an earlier one.
   const earliest = count === 1 ? baseTimestamp : 0
   return (
