@@ -298,6 +298,24 @@ describe('a query that cannot go on', () => {
     TIMEOUT_MS
   )
 
+  test.concurrent(
+    'names the output topic that was deleted, and fills it again when it is replaced',
+    async () => {
+      await topic('tallied', values({ n: 1 }))
+      const create = 'CREATE OR REPLACE MATERIALIZED VIEW tally AS SELECT count(*) AS records FROM tallied'
+      await run(create)
+      await caughtUp(cluster, 'tally')
+      await admin(cluster, 'DELETE /topics/tally')
+      await write(context, 'tallied', values({ n: 2 }))
+      const { error } = await untilJob(cluster, 'tally', (job) => job.error !== null)
+      expect(error).toContain('cannot write to tally, which was deleted')
+      await run(create)
+      await expectRows('FROM tally', [2])
+      await run('DROP MATERIALIZED VIEW tally')
+    },
+    TIMEOUT_MS
+  )
+
   test(
     'sql.state.max.bytes: a query shows the size of its state, and stops at the limit',
     async () => {

@@ -1,6 +1,7 @@
 import { sizeText } from '@gregor/base/format'
-import { RecordRejectedError, retry } from '@gregor/client'
+import { KafkaError, RecordRejectedError, retry, unlessFailed } from '@gregor/client'
 import type { TaskContext } from '@gregor/jobs'
+import { ErrorCode } from '@gregor/protocol'
 import type { AppendableDatabase } from '../../engine/database.ts'
 import { SqlError } from '../../sql-error.ts'
 import { askBroker } from '../calls.ts'
@@ -90,7 +91,7 @@ async function run(context: TaskContext<QueryConfig>, database: AppendableDataba
     }).run()
   } catch (error) {
     await committer.abort()
-    throw error
+    throw error instanceof KafkaError ? ((await deletedOutput(context)) ?? error) : error
   }
 }
 
@@ -105,4 +106,12 @@ async function checkOutput(context: TaskContext<QueryConfig>): Promise<void> {
     'invalid',
     `Topic ${name} was recreated. To fill it again, run the view's statement with CREATE OR REPLACE.`
   )
+}
+
+/** A producer reports a deleted topic only as a partition without a leader. */
+async function deletedOutput({ cluster, job }: TaskContext<QueryConfig>): Promise<SqlError | undefined> {
+  const metadata = await unlessFailed(cluster.metadata([job.name, rejectedTopicOf(job.name)]))
+  const deleted = metadata?.topics.find(({ errorCode }) => errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+  const advice = 'Drop the query, or run its statement again with CREATE OR REPLACE.'
+  return deleted && new SqlError('not-found', `The query cannot write to ${deleted.name}, which was deleted. ${advice}`)
 }
