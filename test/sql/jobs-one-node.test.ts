@@ -3,7 +3,8 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import type { TestCluster } from '../support/cluster.ts'
 import { run } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
-import { isAlive, JobClient, pidOf, startClusterWithCounters } from './support/counter-jobs.ts'
+import { hasExited } from '../support/zombies.ts'
+import { JobClient, pidOf, startClusterWithCounters } from './support/counter-jobs.ts'
 
 let cluster: TestCluster
 let client: JobClient
@@ -44,7 +45,7 @@ test('without an authorizer, clients still cannot write to or delete the topics 
 test('a job commits when its broker shuts down, and continues after the restart', async () => {
   const before = await client.untilCommitted('count')
   await cluster.stop(15_000)
-  expect(isAlive(pidOf(before))).toBe(false)
+  expect(await hasExited(pidOf(before))).toBe(true)
   await cluster.start(1)
   await cluster.ready(60_000)
   await client.untilCommitted('count', before)

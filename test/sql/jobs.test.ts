@@ -6,7 +6,8 @@ import type { JobStatus } from '@gregor/admin/jobs'
 import { killBroker, type TestCluster } from '../support/cluster.ts'
 import { settingsFor } from '../support/server-with-users.ts'
 import { until } from '../support/until.ts'
-import { isAlive, JobClient, pidOf, startClusterWithCounters } from './support/counter-jobs.ts'
+import { hasExited } from '../support/zombies.ts'
+import { JobClient, pidOf, startClusterWithCounters } from './support/counter-jobs.ts'
 
 let cluster: TestCluster
 let admin: JobClient
@@ -123,7 +124,7 @@ test('deleting a job removes its process, state, group and cache, and is audited
   const directory = join(cacheOf(broker!), stateTopic.split('.').at(-1)!)
   expect(readdirSync(directory)).toEqual(['0'])
   await admin.ok('DELETE /admin/v1/jobs/big')
-  expect(isAlive(pidOf(status))).toBe(false)
+  expect(await hasExited(pidOf(status))).toBe(true)
   expect((await admin.send('GET /admin/v1/groups')).text).not.toContain(groupId)
   await until('the topic is gone', async () => (await admin.send(`GET /admin/v1/topics/${stateTopic}`)).status === 404)
   await until('the cache is gone', () => !existsSync(directory))
@@ -141,7 +142,7 @@ test('a frozen process is not shown as running, and a pause ends it and its tran
   process.kill(pidOf(before), 'SIGSTOP')
   await admin.until('count', ({ state }) => state === 'unknown')
   expect(await alice.ok<JobStatus>('POST /admin/v1/jobs/count/pause')).toMatchObject({ state: 'paused' })
-  expect(isAlive(pidOf(before))).toBe(false)
+  expect(await hasExited(pidOf(before))).toBe(true)
   expect(await admin.ok('GET /admin/v1/transactions')).toMatchObject({ transactions: [] })
   expect((await alice.send('POST /admin/v1/jobs/count/restart')).status).toBe(409)
   await alice.ok('POST /admin/v1/jobs/count/resume')
@@ -155,7 +156,7 @@ test('the job moves when its broker is frozen, and the broker ends the old proce
   } finally {
     cluster.process(before.broker!).signal('SIGCONT')
   }
-  await until('the old process has exited', () => !isAlive(pidOf(before)))
+  await until('the old process has exited', () => hasExited(pidOf(before)))
   await admin.until('count', ({ broker, details }) => broker === before.broker && 'pid' in details)
 })
 
@@ -166,7 +167,7 @@ test('the job moves when its broker is killed, and its output has each number on
   await killBroker(cluster, before.broker!)
   const after = await other.untilCommitted('count', before)
   if (process.env['JOB_TIMES'] === '1') console.log(`failover: ${Math.round(performance.now() - startMs)} ms`)
-  await until('the old process has exited', () => !isAlive(pidOf(before)))
+  await until('the old process has exited', () => hasExited(pidOf(before)))
   await other.ok('POST /admin/v1/jobs/count/pause')
   const numbers = await other.read('numbers')
   expect(numbers.length).toBeGreaterThanOrEqual(after.details['next'] as number)

@@ -15,12 +15,12 @@ import { fillTopic, kafkaOf, produce } from './support/topics.ts'
 const MIB = 1024 ** 2
 const RECORDS = 60_000
 const ENDLESS = 'SELECT count(*) FROM range(1000000000000000) WHERE hash(range) = 1'
-/** Broker 1 has the default limits. */
+/** Broker 1 has the default limits. Broker 2 has enough memory that a sort reaches only its limit on temporary files. */
 const settings = [
   {},
   {
     'sql.query.max.bytes': `${8 * MIB}`,
-    'sql.query.memory.max.bytes': `${256 * MIB}`,
+    'sql.query.memory.max.bytes': `${640 * MIB}`,
     'sql.max.concurrent.queries': '1'
   },
   { 'sql.query.timeout.ms': '1000' }
@@ -64,7 +64,7 @@ describe('limits', () => {
     const { error } = await trySql(cluster, 'SELECT list_sum(range(500000000))', { broker: 2 })
     expect(error).toMatchObject({
       kind: 'limit',
-      message: expect.stringMatching(/256.0 MiB.*sql.query.memory.max.bytes/)
+      message: expect.stringMatching(/640.0 MiB.*sql.query.memory.max.bytes/)
     })
     expect((await sql(cluster, 'SELECT 1', { broker: 2 })).rows).toEqual([[1]])
   })

@@ -64,11 +64,3 @@ export class JobClient {
 }
 
 export const pidOf = ({ details }: JobStatus): number => details['pid'] as number
-
-export function isAlive(pid: number): boolean {
-  try {
-    return process.kill(pid, 0)
-  } catch {
-    return false
-  }
-}
