@@ -4,6 +4,7 @@ import { ShareFetchApi } from '@gregor/protocol/messages/share-fetch'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { join } from 'node:path'
 import type { Kafka } from 'kafkajs'
+import { sql } from '../sql/support/sql.ts'
 import { callOperation } from '../support/admin-api.ts'
 import { activeController, killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { type ForbiddenBucket, startForbiddenBucket } from '../support/forbidden-bucket.ts'
@@ -58,6 +59,7 @@ beforeAll(async () => {
   clients = await Promise.all(cluster.layout.brokers.map(({ kafkaPort }) => rawClient(kafkaPort)))
   await oneQueue()
   await oneLink()
+  await sql(cluster, 'CREATE STREAM offsets_seen AS SELECT _offset AS seen FROM tiered')
 }, 120_000)
 afterAll(async () => {
   for (const client of clients) client.close()

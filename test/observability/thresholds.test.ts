@@ -11,6 +11,7 @@ import {
   type Facts,
   thresholdOf
 } from '../../packages/clients/admin/src/health/index.ts'
+import type { JobStatus } from '@gregor/admin/jobs'
 import type { LeaderTier } from '../../packages/clients/admin/src/tier/tier-reports.ts'
 import type { QueueFacts } from '../../packages/clients/admin/src/why/queue-facts.ts'
 import {
@@ -266,6 +267,12 @@ const cases: Readonly<Partial<Record<ConditionId, Case>>> = {
       gauge('gregor_link_source_writes_after_failover', n),
       withLinkProblem(n > 0 && 'source-writes-after-failover')
     ]
+  },
+  'job-fails': {
+    at: (n) => {
+      const job = { name: 'totals', state: n ? 'failed' : 'running', restarts: n, error: n ? 'No permission.' : null }
+      return [gauge('gregor_job_failing', n, 'name="totals"'), { jobs: { value: [job as unknown as JobStatus] } }]
+    }
   },
   'certificate-expires': {
     values: [14, 13],
