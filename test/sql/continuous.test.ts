@@ -302,16 +302,16 @@ describe('a query that cannot go on', () => {
     'names the output topic that was deleted, and fills it again when it is replaced',
     async () => {
       await topic('tallied', values({ n: 1 }))
-      const create = 'CREATE OR REPLACE MATERIALIZED VIEW tally AS SELECT count(*) AS records FROM tallied'
+      const create = 'CREATE OR REPLACE MATERIALIZED VIEW headcount AS SELECT count(*) AS records FROM tallied'
       await run(create)
-      await caughtUp(cluster, 'tally')
-      await admin(cluster, 'DELETE /topics/tally')
+      await caughtUp(cluster, 'headcount')
+      await admin(cluster, 'DELETE /topics/headcount')
       await write(context, 'tallied', values({ n: 2 }))
-      const { error } = await untilJob(cluster, 'tally', (job) => job.error !== null)
-      expect(error).toContain('cannot write to tally, which was deleted')
+      const { error } = await untilJob(cluster, 'headcount', (job) => job.error !== null)
+      expect(error).toContain('cannot write to headcount, which was deleted')
       await run(create)
-      await expectRows('FROM tally', [2])
-      await run('DROP MATERIALIZED VIEW tally')
+      await expectRows('FROM headcount', [2])
+      await run('DROP MATERIALIZED VIEW headcount')
     },
     TIMEOUT_MS
   )
