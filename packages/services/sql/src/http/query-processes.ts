@@ -7,8 +7,8 @@ import { sqlMetrics } from '../metrics.ts'
 import { limitErrors, type QueryLimits } from '../query/limits.ts'
 import type { StatementRequest } from '../query/statement.ts'
 import type { QueryFailure } from '../response-lines.ts'
-import { SqlError } from '../sql-error.ts'
 import { statementHandlers } from './continuous/statement-handlers.ts'
+import { exitFailure } from './failures.ts'
 import { tableHandlers } from './table-handlers.ts'
 
 const IDLE_MS = 30_000
@@ -105,15 +105,7 @@ class QueryProcesses {
     } catch (error) {
       isEnding = true
       if (isLate) throw limitErrors.time(timeoutMs)
-      if (!(error instanceof ChildExitError)) throw error
-      if (error.reason === 'memory') throw limitErrors.memory(limits)
-      // The process's own message may contain paths of the host.
-      if (error.reason === 'crashed')
-        this.#node.logger.warn({ reason: error.message }, 'The process of an SQL query crashed')
-      throw new SqlError(
-        'unavailable',
-        `The query's process ended unexpectedly. The log of broker ${this.#node.nodeId} has the reason.`
-      )
+      throw error instanceof ChildExitError ? exitFailure(this.#node, error, limits) : error
     } finally {
       timer.cancel()
       forget()

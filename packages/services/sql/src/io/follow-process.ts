@@ -18,7 +18,7 @@ const bridge = connectToBroker({
       const database = await DuckDatabase.open({ memoryBytes: memoryBytes * ENGINE_MEMORY_SHARE })
       return await followQuery(bridge, database, sql, (lines) => writer.write(lines))
     } catch (error) {
-      return failureOf(isOutOfMemory(error) ? limitErrors.memory({ memoryBytes, readBytes: Infinity }) : error, sql)
+      return failureOf(isOutOfMemory(error) ? limitErrors.memory({ memoryBytes }) : error, sql)
     }
   }
 })

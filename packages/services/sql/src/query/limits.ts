@@ -22,7 +22,7 @@ export const limitErrors = {
       'limit',
       `The query needs more than ${sizeText(spillBytesOf(limits))} of temporary files, which is twice sql.query.max.bytes. Sort or group fewer rows, or raise that setting.`
     ),
-  memory: ({ memoryBytes }: QueryLimits) =>
+  memory: ({ memoryBytes }: Pick<QueryLimits, 'memoryBytes'>) =>
     new SqlError(
       'limit',
       `The query needs more than ${sizeText(memoryBytes)} of memory. Select fewer rows or columns, or raise sql.query.memory.max.bytes.`

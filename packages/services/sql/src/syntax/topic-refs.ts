@@ -3,6 +3,7 @@ import { baseTable, columnRef } from './build.ts'
 import { tableArgument, type TopicUse, topicUseOf } from './topics.ts'
 import type { Expression, Query, Select, Star, TableFunction, TableRef } from './tree.ts'
 import { isQuery, mapExpressions, mapFields, mapTableRefs, tableRefsIn } from './walk.ts'
+import { isWindowFunction } from './windows.ts'
 
 /** One place where a query reads a topic. */
 export interface TopicRef extends TopicUse {
@@ -12,7 +13,6 @@ export interface TopicRef extends TopicUse {
 }
 
 const VIEW_PREFIX = '__topic_'
-const windowFunctions = new Set(['tumble', 'hop', 'session'])
 
 /**
  * Replaces each reference to a topic with a view of its own, so that each scan can have its own bounds. The views will
@@ -31,7 +31,7 @@ export function replaceTopics(query: Query, hidden: readonly string[]): { query:
     if (use === undefined) return table
     const ref = { ...use, position: source!.query_location }
     const alias = table.alias || ref.topic
-    if (table.type === 'TABLE_FUNCTION' && windowFunctions.has(nameOf(table))) {
+    if (table.type === 'TABLE_FUNCTION' && isWindowFunction(nameOf(table))) {
       const operands = table.function.arguments.with(0, { name: '', expression: columnRef(add(ref)) })
       return { ...table, alias, function: { ...table.function, arguments: operands } }
     }
@@ -46,7 +46,7 @@ const nameOf = (table: TableFunction): string => table.function.function_name.to
 
 /** Returns the table that a window function reads, or else the table itself. */
 function sourceOf(table: TableRef): TableRef | undefined {
-  if (table.type !== 'TABLE_FUNCTION' || !windowFunctions.has(nameOf(table))) return table
+  if (table.type !== 'TABLE_FUNCTION' || !isWindowFunction(nameOf(table))) return table
   const [first] = table.function.arguments
   return first && tableArgument(first.expression)
 }

@@ -13,6 +13,9 @@ const usages = new Map([
   ['session', 'session(table, time, gap, key, …), such as session(bids, _timestamp, INTERVAL 5 MINUTES, bidder)']
 ])
 
+/** `name` must be in lowercase. */
+export const isWindowFunction = (name: string): boolean => usages.has(name)
+
 /** Each record is copied once for each of its windows. */
 const MAX_WINDOWS_PER_RECORD = 10_000
 

@@ -3,7 +3,7 @@ import { quoteName } from '../../engine/quote.ts'
 import { jsonArrayOf, jsonObjectOf } from '../../engine/row-json.ts'
 import type { Plan } from '../plan/plan.ts'
 import type { QueryKind } from '../query-config.ts'
-import { canonical } from './tables.ts'
+import { canonical, keyColumnsOf } from './tables.ts'
 
 /** Returns the SELECT for `PackedRows` that turns the results of a step into records. */
 export function recordsSelect(plan: Plan, kind: QueryKind): string {
@@ -21,7 +21,7 @@ export function linesSelect(plan: Plan, kind: QueryKind): string {
 }
 
 function viewKey({ output }: Plan): string {
-  const columns = output.key.map((wanted) => output.columns.find(({ name }) => name === wanted)!)
+  const columns = keyColumnsOf(output)
   if (columns.length !== 1) return keyArray(columns)
   const [{ name, type }] = columns as [Column]
   const isPlain = /^(?:VARCHAR|U?(?:TINY|SMALL|BIG|HUGE)INT|U?INTEGER)$/.test(type)

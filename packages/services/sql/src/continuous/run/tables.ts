@@ -6,7 +6,7 @@ import type { StateTable } from '../plan/plan.ts'
 export const emptyTable = (name: string, columns: readonly Column[]): string =>
   `CREATE OR REPLACE TEMP TABLE ${quoteName(name)} (${columns.map(({ name, type }) => `${quoteName(name)} ${type}`).join(', ')})`
 
-export const keyColumnsOf = ({ columns, key }: StateTable): Column[] =>
+export const keyColumnsOf = ({ columns, key }: Pick<StateTable, 'columns' | 'key'>): Column[] =>
   key.map((wanted) => columns.find(({ name }) => name === wanted)!)
 
 /** Compares the keys of two relations. */

@@ -3,9 +3,9 @@ import type { HttpNode, Part } from '@gregor/http'
 import { ChildExitError, startChild } from '@gregor/jobs'
 import type { FollowRequest } from '../../continuous/calls.ts'
 import { entryFile } from '../../io/entry-files.ts'
-import { limitErrors } from '../../query/limits.ts'
 import type { QueryFailure } from '../../response-lines.ts'
 import { SqlError } from '../../sql-error.ts'
+import { exitFailure } from '../failures.ts'
 import type { QueryRun } from '../query-processes.ts'
 import { tableHandlers } from '../table-handlers.ts'
 import { runHandlers } from './run-handlers.ts'
@@ -41,13 +41,7 @@ class FollowedQueries {
     try {
       return (await child.call('follow', { sql, memoryBytes } satisfies FollowRequest)) as QueryFailure
     } catch (error) {
-      if (!(error instanceof ChildExitError)) throw error
-      if (error.reason === 'memory') throw limitErrors.memory({ memoryBytes, readBytes: Infinity })
-      if (error.reason === 'crashed') node.logger.warn({ reason: error.message }, 'The process of an SQL query crashed')
-      throw new SqlError(
-        'unavailable',
-        `The query's process ended unexpectedly. The log of broker ${node.nodeId} has the reason.`
-      )
+      throw error instanceof ChildExitError ? exitFailure(node, error, { memoryBytes }) : error
     } finally {
       this.#running--
       for (const forget of forgets) forget()

@@ -2,6 +2,7 @@ import { flinkName, untranslatable } from '../../flink/dialect.ts'
 import { columnRef } from '../build.ts'
 import type { Expression, Query, Select, TableRef } from '../tree.ts'
 import { conjunctsOf, expressionsIn, mapExpressions } from '../walk.ts'
+import { isWindowFunction } from '../windows.ts'
 import { groupingOf, limitLines, type Output, outputOf, qualifyConditions, starOutputs } from './clauses.ts'
 import { translate } from './expression.ts'
 import { newAlias, type Reading, topicRelation, unnested, windowRelation } from './from.ts'
@@ -130,7 +131,7 @@ async function argumentRelation(
   const name = call?.function_name.toLowerCase()
   const first = call?.arguments[0]?.expression
   if (first && (name === 'latest' || name === 'history')) return argumentRelation(context, first, alias, name)
-  if (!call || !first || !['tumble', 'hop', 'session'].includes(name!))
+  if (!call || !first || !isWindowFunction(name!))
     throw untranslatable(`the table function ${name ?? 'argument'}`, node.query_location)
   const input = await argumentRelation(context, first, alias)
   if (input.alias === undefined) throw untranslatable('a window over a window', node.query_location)
