@@ -12,6 +12,7 @@ import { startProgram } from '../support/program.ts'
 import { run } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
+import { hasExited } from '../support/zombies.ts'
 
 const program = join(repository, 'node_modules/.bin/gregor')
 const gregor = (...args: string[]) => run(program, args, { timeoutMs: 20_000 })
@@ -119,12 +120,13 @@ describe('gregor dev', () => {
       } finally {
         await terminal.kill()
       }
-      const isFree = async () => (await portProblem('127.0.0.1', port!)) === undefined
-      await until('the port is free', isFree, 40_000).catch(async (error: unknown) => {
-        process.kill(Number(await readFile(join(data, 'broker-1', 'pid'), 'utf8')))
+      // The broker closes its port before its logs, so only its exit shows that the directory can be removed.
+      const pid = Number(await readFile(join(data, 'broker-1', 'pid'), 'utf8'))
+      await until('the broker has exited', () => hasExited(pid), 40_000).catch((error: unknown) => {
+        process.kill(pid)
         throw error
       })
-      expect(await isFree()).toBe(true)
+      expect(await portProblem('127.0.0.1', port!)).toBeUndefined()
     },
     120_000
   )
