@@ -74,7 +74,7 @@ export async function openSession({ keepsPorts = false } = {}): Promise<Session>
     },
     async start(block, text) {
       // The block gets its own process group, because a terminal sends Ctrl-C to the whole group.
-      const child = spawn('bash', ['-c', script(block)], {
+      const child = spawn('bash', ['--norc', '-c', script(block)], {
         detached: true,
         stdio: ['ignore', 'pipe', 'pipe'],
         env: { ...process.env, ...environment }

@@ -16,7 +16,7 @@ describe('malicious names', () => {
     const names = ['orders', '', 'a b', "it's", '$(echo x)', '`echo x`', '*', '~', "a\n'\\b", '\u001B[0m', 'ä\u202Ef']
     const line = commandLine('printf', '%s|', false, ...names, undefined)
     expect(visible(line)).toBe(line)
-    expect(execFileSync('bash', ['-c', line], { encoding: 'utf8' })).toBe(`${names.join('|')}|`)
+    expect(execFileSync('bash', ['--norc', '-c', line], { encoding: 'utf8' })).toBe(`${names.join('|')}|`)
   })
 })
 
