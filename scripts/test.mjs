@@ -45,6 +45,11 @@ const suites = {
   links: { config: { testTimeout: 120_000 } },
   /** Tests SQL and the job runner on clusters of real processes. */
   sql: { config: { testTimeout: 120_000 } },
+  /** Tests the connectors against real databases, file servers and Kafka Connect. */
+  connect: {
+    config: { testTimeout: 180_000 },
+    before: [['scripts/install/connectors.sh'], ['scripts/install/seaweedfs.sh']]
+  },
   /** Kills brokers under load. */
   chaos: { config: { ...oneByOne, testTimeout: 180_000 } },
   /**

@@ -1,0 +1,3 @@
+import type { Plugin } from '../../kit/index.ts'
+
+export const fileSourcePlugins: readonly Plugin[] = []

@@ -1,0 +1,127 @@
+import type { ClientContext, ConsumerRecord, TopicPartition } from '@gregor/client'
+import type { Config, ConfigKey, Problem } from './config.ts'
+import type { ConnectRecord, KafkaOffset, SinkRecord } from './data.ts'
+
+interface PluginBase {
+  /** The value of `connector.class`: a short name, or the class name of the connector whose keys and defaults apply. */
+  readonly name: string
+  readonly doc: string
+  /** A key with the name of a common key, such as `value.converter`, replaces that key. */
+  readonly keys: readonly ConfigKey[]
+  /** Keys that are not implemented but do not affect the data. They cause a warning. Other unknown keys are rejected. */
+  readonly tuningKeys?: readonly (string | RegExp)[]
+  /** Set if the connector never runs more than one task. */
+  readonly isSingleTask?: true
+  /** Checks combinations of keys, without I/O. */
+  readonly check?: (config: Config) => Problem[]
+  /** Returns the broker that must run the connector, because it uses a directory that only this broker has. */
+  readonly brokerOf?: (config: Config) => number | undefined
+}
+
+/** Describes a connector. Brokers load this description, but only a connector's process calls `load`. */
+export type Plugin =
+  | (PluginBase & { readonly type: 'source'; readonly load: () => Promise<Source> })
+  | (PluginBase & { readonly type: 'sink'; readonly load: () => Promise<Sink | QueueSink> })
+
+/** Every address and local path that comes from a config, a server or a record must pass through this guard. */
+export interface Guard {
+  /** Resolves the name once and checks the result. Connect to the returned IP address, and use `host` only for TLS. */
+  address(host: string, port: number): Promise<string>
+  /** Resolves links, checks that the result is inside `connect.file.roots`, and returns it. It need not exist. */
+  path(path: string): Promise<string>
+}
+
+export interface ConnectorContext extends Pick<ClientContext, 'clock' | 'pause' | 'stopping'> {
+  readonly name: string
+  /** References to secrets are resolved. */
+  readonly config: Config
+  readonly guard: Guard
+}
+
+export interface TaskContext extends ConnectorContext {
+  /** Differs from the id of an earlier connector with the same name, and changes when the offsets are altered. */
+  readonly id: string
+  readonly task: number
+  readonly taskCount: number
+  /** A private cache directory on this broker. */
+  readonly directory: string
+  /** Merges figures into the connector's status, such as `slotRetainedBytes`. */
+  readonly report: (details: Readonly<Record<string, string | number | null>>) => void
+  /** Handles a bad record as `errors.tolerance` says: resolves once it is a dead letter, or rejects to stop the task. */
+  readonly reject: (record: RejectedRecord, error: Error) => Promise<void>
+}
+
+/** A sink's record, or input that a source cannot parse, with its place, such as `orders.csv, line 7`. */
+export type RejectedRecord = SinkRecord | { readonly place: string; readonly bytes: Uint8Array }
+
+interface Program {
+  /** Connects to the other system and checks permissions and settings. It changes nothing. */
+  validate(context: ConnectorContext): Promise<Problem[]>
+}
+
+export type OffsetFields = Readonly<Record<string, string | number | bigint | boolean | null>>
+
+/** A source's position in the form of Kafka Connect's offsets API. An offset of null removes the entry. */
+export interface SourceOffset {
+  readonly partition: OffsetFields
+  readonly offset: OffsetFields | null
+}
+
+export interface SourceBatch {
+  readonly records: readonly ConnectRecord[]
+  /** The positions after these records. They are committed in the same transaction as the records. */
+  readonly offsets: readonly SourceOffset[]
+  /** Called in order after the commit, which happens soon even if no further batch is yielded. */
+  readonly onCommitted?: () => void | Promise<void>
+}
+
+export interface Source extends Program {
+  /** Yields batches until `stopping` aborts. `offsets` are the committed positions. */
+  read(context: TaskContext, offsets: readonly SourceOffset[]): AsyncIterable<SourceBatch>
+}
+
+export interface SinkContext extends TaskContext {
+  /** Durable entries that all tasks of the connector share. `put` fails if a successor of this task has started. */
+  readonly state: {
+    get(key: string): string | undefined
+    put(entries: ReadonlyMap<string, string | null>): Promise<void>
+  }
+}
+
+export interface SinkBatch {
+  readonly records: readonly SinkRecord[]
+  /** The next offset of each partition that has advanced, which also covers filtered and rejected records. */
+  readonly ends: readonly KafkaOffset[]
+}
+
+export interface SinkWriter {
+  /**
+   * Called before the first record of these partitions, with the group's offsets where it has any. Returns the next
+   * offsets of the partitions for which the target knows better.
+   */
+  assign(partitions: readonly TopicPartition[], committed: readonly KafkaOffset[]): Promise<readonly KafkaOffset[]>
+  /**
+   * Returns the offsets below which all records are durable: `batch.ends`, unless the writer buffers. An empty batch
+   * arrives at least once a second. After a RecordError, nothing of the batch may have been written. The runtime then
+   * halves the batch until it finds the record.
+   */
+  write(batch: SinkBatch): Promise<readonly KafkaOffset[]>
+  /** Releases resources. Buffered records are read again by the successor. */
+  close(): Promise<void>
+}
+
+export interface Sink extends Program {
+  open(context: SinkContext): Promise<SinkWriter>
+}
+
+export interface QueueSinkContext extends TaskContext {
+  readonly kafka: ClientContext
+  readonly groupId: string
+  /** Applies the converters and transforms. Returns null for a filtered record, and rejects with a RecordError. */
+  readonly decode: (record: ConsumerRecord) => Promise<SinkRecord | null>
+}
+
+/** A sink that reads from a share group by itself, until `stopping` aborts. */
+export interface QueueSink extends Program {
+  consume(context: QueueSinkContext): Promise<void>
+}

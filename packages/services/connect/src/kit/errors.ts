@@ -1,0 +1,12 @@
+/**
+ * The content of a record can never be processed, such as a value that breaks a constraint. Any other error counts as
+ * a fault of the target: the task starts again, and no record goes to the dead letter topic.
+ */
+export class RecordError extends Error {
+  override readonly name = 'RecordError'
+}
+
+/** Data that the connector had not read is gone. The message says what was lost and how to continue. */
+export class DataLossError extends Error {
+  override readonly name = 'DataLossError'
+}
