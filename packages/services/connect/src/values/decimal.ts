@@ -1,0 +1,42 @@
+import { parseDecimal, scaledInteger } from '@gregor/schemas'
+import { RecordError, type Schema } from '../kit/index.ts'
+import { bufferOf } from './access.ts'
+
+/** PostgreSQL's longest numbers have this many digits. The limit keeps a short `1e999999999` from filling the memory. */
+const DIGITS_MAX = 147_455
+/** Buffer reads integers of up to this many bytes without a BigInt. */
+const SMALL_BYTES_MAX = 6
+
+export const scaleOf = (schema: Schema): number => Number(schema.parameters?.['scale'] ?? 0)
+
+/** Reads a big-endian integer in two's complement. */
+export function unscaledOf(bytes: Uint8Array): bigint {
+  if (bytes.length === 0) throw new RecordError('A decimal must have at least one byte.')
+  const buffer = bufferOf(bytes)
+  if (bytes.length <= SMALL_BYTES_MAX) return BigInt(buffer.readIntBE(0, bytes.length))
+  return BigInt.asIntN(8 * bytes.length, BigInt(`0x${buffer.toString('hex')}`))
+}
+
+/** Returns the shortest big-endian two's complement, as Java's `BigInteger.toByteArray` does. */
+export function unscaledBytes(unscaled: bigint): Buffer {
+  const magnitude = (unscaled < 0n ? ~unscaled : unscaled).toString(16)
+  const length = (magnitude.length + (magnitude[0]! >= '8' ? 2 : 1)) >> 1
+  const hex = unscaled < 0n ? BigInt.asUintN(8 * length, unscaled).toString(16) : magnitude
+  return Buffer.from(hex.padStart(2 * length, '0'), 'hex')
+}
+
+/** Returns the number without an exponent, and with exactly `scale` decimal places. */
+export function decimalText(bytes: Uint8Array, scale: number): string {
+  if (!(Math.abs(scale) <= DIGITS_MAX)) throw new RecordError(`The scale ${scale} of a decimal is out of range.`)
+  const unscaled = unscaledOf(bytes)
+  if (scale <= 0) return unscaled === 0n ? '0' : `${unscaled}${'0'.repeat(-scale)}`
+  const digits = String(unscaled < 0n ? -unscaled : unscaled).padStart(scale + 1, '0')
+  return `${unscaled < 0n ? '-' : ''}${digits.slice(0, -scale)}.${digits.slice(-scale)}`
+}
+
+/** Returns undefined if the text is not a number, or if it has significant digits beyond `scale`. */
+export function decimalBytes(text: string, scale: number): Buffer | undefined {
+  const number = parseDecimal(text)
+  const unscaled = number && scaledInteger(number, scale, DIGITS_MAX)
+  return unscaled === undefined ? undefined : unscaledBytes(unscaled)
+}
