@@ -15,11 +15,16 @@ export type Pattern = (text: string) => boolean
  * always takes linear time. If the expression is rejected, returns the reason as a string.
  */
 export function compilePattern(pattern: string): Pattern | string {
+  const compiled = compileRegex(pattern)
+  return typeof compiled === 'string' ? compiled : (text) => compiled.matches(text)
+}
+
+/** Like `compilePattern`, for callers that need the groups of a match. */
+export function compileRegex(pattern: string): RE2JS | string {
   if (pattern.length > PATTERN_LENGTH_MAX) return `it has more than ${PATTERN_LENGTH_MAX} characters`
   if (repetitionsIn(pattern) > REPETITIONS_MAX) return `its repetition counts add up to more than ${REPETITIONS_MAX}`
   try {
-    const compiled = RE2JS.compile(pattern)
-    return (text) => compiled.matches(text)
+    return RE2JS.compile(pattern)
   } catch (error) {
     if (error instanceof RE2JSException) return error.message
     throw error

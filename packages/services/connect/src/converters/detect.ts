@@ -1,0 +1,31 @@
+import { isUtf8 } from 'node:buffer'
+import { isJsonObject, type Json, parseJson } from '@gregor/schemas'
+import { bufferOf, type TypedValue } from '../values/index.ts'
+import { isEnvelope, JsonDecoder } from './json/decoder.ts'
+import { optionalBytes, optionalString } from './simple.ts'
+
+const JSON_START = /^\s*[[{"\-\dtfn]/
+
+/** An application's own object may have the members `schema` and `payload` too, but not with a schema like this. */
+const looksLikeSchema = (json: Json | undefined): boolean =>
+  json === null ||
+  (isJsonObject(json) &&
+    typeof json.get('type') === 'string' &&
+    (json.has('optional') || json.get('type') === 'struct'))
+
+/** Returns a function that reads data as JSON with a schema, plain JSON, text or bytes, whichever fits first. */
+export function formatDetector(): (topic: string, data: Uint8Array) => TypedValue {
+  // A column that was set to NULL must not arrive as the column's default.
+  const decoder = new JsonDecoder(false)
+  return (topic, data) => {
+    const bytes = bufferOf(data)
+    const repeated = decoder.readRepeated(topic, bytes)
+    if (repeated !== undefined) return repeated
+    if (bytes.includes(0) || !isUtf8(bytes)) return { schema: optionalBytes, value: bytes }
+    const text = bytes.toString()
+    const json = JSON_START.test(text) ? parseJson(text.replace(/^\uFEFF/, '')) : undefined
+    if (!json?.ok) return { schema: optionalString, value: text }
+    if (isEnvelope(json.value) && looksLikeSchema(json.value.get('schema'))) return decoder.readEnvelope(json.value)
+    return { schema: null, value: json.value }
+  }
+}

@@ -1,0 +1,47 @@
+import { RecordError } from '../../kit/index.ts'
+import { bufferOf, perSchema } from '../../values/index.ts'
+import { type Converter, tombstone } from '../converter.ts'
+import { isEnvelope, JsonDecoder, parseBytes } from './decoder.ts'
+import { withExactNumbers, printSchema } from './schema-json.ts'
+import { jsonWriters, type WriteOptions, writeUntyped } from './write.ts'
+
+export interface JsonOptions extends WriteOptions {
+  readonly hasSchemas: boolean
+  /** The schema of all records, which then have no envelope (KIP-1054). */
+  readonly schemaContent?: string | undefined
+}
+
+const NOT_AN_ENVELOPE =
+  'The JSON converter expects an object with exactly the members "schema" and "payload", because schemas.enable is true. To read plain JSON, set schemas.enable to false.'
+
+export function jsonConverter(options: JsonOptions): Converter {
+  const writerOf = jsonWriters(options)
+  const prefixOf = perSchema((schema) => Buffer.from(`{"schema":${printSchema(schema, writerOf)},"payload":`))
+  const decoder = new JsonDecoder(options.replacesNull)
+  const fixed = options.schemaContent ? decoder.compile(parseBytes(Buffer.from(options.schemaContent))) : undefined
+  return {
+    encode(_topic, schema, value) {
+      if (schema === null && value === null) return null
+      const payload = schema === null ? writeUntyped(value) : writerOf(schema)(value)
+      if (!options.hasSchemas) return Buffer.from(payload)
+      if (schema === null) return Buffer.from(`{"schema":null,"payload":${payload}}`)
+      const prefix = prefixOf(schema)
+      const bytes = Buffer.allocUnsafe(prefix.length + Buffer.byteLength(payload) + 1)
+      bytes.set(prefix)
+      bytes.write(payload, prefix.length)
+      bytes[bytes.length - 1] = 0x7d
+      return bytes
+    },
+    decode(topic, data) {
+      if (data === null) return tombstone
+      const bytes = bufferOf(data)
+      if (!options.hasSchemas) return bytes.length === 0 ? tombstone : { schema: null, value: parseBytes(bytes) }
+      if (fixed !== undefined) return { schema: fixed.schema, value: fixed.read(withExactNumbers(parseBytes(bytes))) }
+      const repeated = decoder.readRepeated(topic, bytes)
+      if (repeated !== undefined) return repeated
+      const json = parseBytes(bytes)
+      if (!isEnvelope(json)) throw new RecordError(NOT_AN_ENVELOPE)
+      return decoder.readEnvelope(json)
+    }
+  }
+}

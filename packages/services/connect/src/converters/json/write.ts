@@ -1,0 +1,110 @@
+import { JsonNumber } from '@gregor/schemas'
+import { logicalTypes, type Schema, type StructSchema, type Value } from '../../kit/index.ts'
+import { bufferOf, isList, isMap, javaFloatText, perSchema, scaleOf } from '../../values/index.ts'
+import { javaDecimalText } from '../../values/java-text.ts'
+import { Mismatch, mismatch, valueForNull } from '../mismatch.ts'
+
+export type JsonWriter = (value: Value) => string
+
+export interface WriteOptions {
+  readonly hasNumericDecimals: boolean
+  readonly replacesNull: boolean
+}
+
+// oxlint-disable-next-line no-control-regex
+const NEEDS_ESCAPE = /["\\\u0000-\u001f\ud800-\udfff]/
+const ALL_ESCAPED = new RegExp(NEEDS_ESCAPE, 'g')
+
+function escape(character: string): string {
+  const short = JSON.stringify(character).slice(1, -1)
+  if (short.length === 2) return short
+  return `\\u${character.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}`
+}
+
+/** Unlike `JSON.stringify`, Jackson escapes surrogate pairs and uses uppercase hexadecimal digits. */
+export const quote = (text: string): string => `"${NEEDS_ESCAPE.test(text) ? text.replace(ALL_ESCAPED, escape) : text}"`
+
+const floatJson = (value: number, bits: 32 | 64): string =>
+  Number.isFinite(value) ? javaFloatText(value, bits) : `"${value}"`
+
+export function writeUntyped(value: Value): string {
+  if (typeof value === 'string') return quote(value)
+  if (typeof value === 'number' && !Number.isSafeInteger(value)) return floatJson(value, 64)
+  if (value === null || typeof value !== 'object') return String(value)
+  if (value instanceof JsonNumber) return value.text
+  if (isList(value)) return `[${value.map(writeUntyped).join(',')}]`
+  if (!isMap(value)) return `"${bufferOf(value).toString('base64')}"`
+  for (const key of value.keys()) if (typeof key !== 'string') return writePairs(value, writeUntyped, writeUntyped)
+  return writeObject(value, writeUntyped)
+}
+
+function writeObject(map: ReadonlyMap<Value, Value>, write: JsonWriter): string {
+  let json = ''
+  for (const [key, item] of map) json += `${json === '' ? '' : ','}${quote((key ?? 'null') as string)}:${write(item)}`
+  return `{${json}}`
+}
+
+const writePairs = (map: ReadonlyMap<Value, Value>, writeKey: JsonWriter, write: JsonWriter): string =>
+  `[${Array.from(map, ([key, item]) => `[${writeKey(key)},${write(item)}]`).join(',')}]`
+
+/** Returns the writer of each schema. Its output is the payload that Kafka's JsonConverter writes. */
+export function jsonWriters({ hasNumericDecimals, replacesNull }: WriteOptions): (schema: Schema) => JsonWriter {
+  const writerOf = perSchema((schema): JsonWriter => {
+    const write = compile(schema)
+    return (value) => {
+      const present = value ?? valueForNull(schema, replacesNull)
+      return present === null ? 'null' : write(present)
+    }
+  })
+
+  function compile(schema: Schema): JsonWriter {
+    const wrong = (): never => mismatch(`is not of the type ${schema.type}, which its schema requires`)
+    switch (schema.type) {
+      case 'string':
+        return (value) => (typeof value === 'string' ? quote(value) : wrong())
+      case 'boolean':
+        return (value) => (typeof value === 'boolean' ? String(value) : wrong())
+      case 'float32':
+      case 'float64': {
+        const bits = schema.type === 'float32' ? 32 : 64
+        return (value) => (typeof value === 'number' ? floatJson(value, bits) : wrong())
+      }
+      case 'bytes': {
+        const scale = scaleOf(schema)
+        if (schema.name === logicalTypes.decimal && hasNumericDecimals)
+          return (value) => (value instanceof Uint8Array ? javaDecimalText(value, scale) : wrong())
+        return (value) => (value instanceof Uint8Array ? writeUntyped(value) : wrong())
+      }
+      case 'array': {
+        const write = writerOf(schema.items)
+        return (value) => (isList(value) ? `[${value.map((item) => write(item)).join(',')}]` : wrong())
+      }
+      case 'map': {
+        const [writeKey, write] = [writerOf(schema.keys), writerOf(schema.values)]
+        if (schema.keys.type === 'string') return (value) => (isMap(value) ? writeObject(value, write) : wrong())
+        return (value) => (isMap(value) ? writePairs(value, writeKey, write) : wrong())
+      }
+      case 'struct':
+        return structWriter(schema, writerOf)
+      default:
+        return (value) => (Number.isSafeInteger(value) || typeof value === 'bigint' ? `${value as number}` : wrong())
+    }
+  }
+  return writerOf
+}
+
+function structWriter({ fields }: StructSchema, writerOf: (schema: Schema) => JsonWriter): JsonWriter {
+  const heads = fields.map(({ name }, index) => `${index === 0 ? '' : ','}${quote(name)}:`)
+  const writers = fields.map(({ schema }) => writerOf(schema))
+  return (value) => {
+    if (!isList(value)) return mismatch('is not a struct, which its schema requires')
+    let json = '{'
+    let index = 0
+    try {
+      for (; index < heads.length; index++) json += heads[index]! + writers[index]!(value[index] ?? null)
+    } catch (error) {
+      throw Mismatch.inField(error, fields[index]!.name)
+    }
+    return `${json}}`
+  }
+}

@@ -1,0 +1,19 @@
+import type { Config, ConfigKey, ConnectRecord, Plugin, Problem } from '../kit/index.ts'
+
+/** Returns null to drop the record. The result keeps the record's other members, such as `origin`. */
+export type Transform = (record: ConnectRecord) => ConnectRecord | null
+
+/** Describes a transform or a predicate. Its keys, config and problems have names without the alias's prefix. */
+export interface Definition<Step> {
+  readonly className: string
+  readonly keys: readonly Omit<ConfigKey, 'group'>[]
+  readonly check?: (config: Config, plugin: Plugin) => Problem[]
+  readonly open: (config: Config) => Step
+}
+
+export const replaceNullKey = {
+  name: 'replace.null.with.default',
+  type: 'BOOLEAN',
+  default: 'true',
+  doc: 'Whether a null becomes the default value of its field.'
+} as const

@@ -1,0 +1,27 @@
+import type { ConnectRecord } from '../kit/index.ts'
+import type { TypedValue } from '../values/index.ts'
+import type { Definition, Transform } from './definition.ts'
+
+export type PartTransform = Definition<(data: TypedValue, record: ConnectRecord) => TypedValue>
+
+/** Returns the two classes of a transform that changes either the key or the value. */
+export function forKeyAndValue({ className, open, ...rest }: PartTransform): Definition<Transform>[] {
+  const forKey: Definition<Transform>['open'] = (config) => {
+    const change = open(config)
+    return (record) => {
+      const { schema, value } = change({ schema: record.keySchema, value: record.key }, record)
+      return { ...record, keySchema: schema, key: value }
+    }
+  }
+  const forValue: typeof forKey = (config) => {
+    const change = open(config)
+    return (record) => {
+      const { schema, value } = change({ schema: record.valueSchema, value: record.value }, record)
+      return { ...record, valueSchema: schema, value }
+    }
+  }
+  return [
+    { ...rest, className: `${className}$Key`, open: forKey },
+    { ...rest, className: `${className}$Value`, open: forValue }
+  ]
+}

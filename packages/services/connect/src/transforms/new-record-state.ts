@@ -1,0 +1,120 @@
+import { type Config, type ConnectRecord, type Header, RecordError, type StructSchema } from '../kit/index.ts'
+import { bufferOf, fieldOf, javaText, perSchema } from '../values/index.ts'
+import { type Definition, replaceNullKey, type Transform } from './definition.ts'
+import { FIELD_REFERENCE, parseReference, resolveReference } from './envelope-fields.ts'
+import { extract } from './extract.ts'
+import { type Row, structOf, withDefaults } from './structs.ts'
+
+const MODE = 'delete.tombstone.handling.mode'
+const deletedField = { name: '__deleted', schema: { type: 'string', optional: true } } as const
+
+export const newRecordState: Definition<Transform> = {
+  className: 'io.debezium.transforms.ExtractNewRecordState',
+  keys: [
+    {
+      name: MODE,
+      type: 'STRING',
+      default: 'tombstone',
+      choices: ['drop', 'tombstone', 'rewrite', 'rewrite-with-tombstone', 'delete-to-tombstone'],
+      doc: 'What a delete becomes: nothing, a tombstone, or the old row with the field `__deleted`.'
+    },
+    { name: 'route.by.field', type: 'STRING', doc: 'A column whose value replaces the topic name.' },
+    {
+      name: 'add.fields',
+      type: 'LIST',
+      doc: 'Fields of the envelope to add to the row, such as `op,source.lsn:position`.'
+    },
+    { name: 'add.fields.prefix', type: 'STRING', default: '__', doc: 'The prefix of the added fields.' },
+    { name: 'add.headers', type: 'LIST', doc: 'Fields of the envelope to add as headers.' },
+    { name: 'add.headers.prefix', type: 'STRING', default: '__', doc: 'The prefix of the added headers.' },
+    replaceNullKey
+  ],
+  check: (config) => [
+    ...['add.fields', 'add.headers'].flatMap((key) =>
+      config
+        .list(key)
+        .filter((entry) => !FIELD_REFERENCE.test(entry))
+        .map((entry) => ({
+          key,
+          message: `Expected FIELD or STRUCT.FIELD, optionally with :NAME, but found ${entry}.`
+        }))
+    ),
+    ...['drop.tombstones', 'delete.handling.mode']
+      .filter((key) => config.given.has(key))
+      .map((key) => ({ key, message: `Debezium has removed ${key}. Use ${MODE}.` }))
+  ],
+  open
+}
+
+function open(config: Config): Transform {
+  const mode = config.string(MODE)
+  const isRewriting = mode.startsWith('rewrite')
+  const replacesNull = isRewriting && config.boolean(replaceNullKey.name)
+  const routeField = config.optional('route.by.field')
+  const [fields, headers] = ['add.fields', 'add.headers'].map((key) =>
+    config.list(key).map((entry) => parseReference(entry, config.string(`${key}.prefix`)))
+  )
+  const tombstoneHeaders = headers!
+    .filter(({ field }) => field === 'op')
+    .map(({ newName }) => ({ key: newName, value: Buffer.from('d') }))
+  const planOf = perSchema((envelope: StructSchema) => {
+    const added = fields!.flatMap((reference) => resolveReference(envelope, reference))
+    const extra = [...(isRewriting ? [deletedField] : []), ...added.map(({ field }) => field)]
+    return {
+      added,
+      headers: headers!.flatMap((reference) => resolveReference(envelope, reference)),
+      schemaOf: perSchema((row: StructSchema) => structOf([...row.fields, ...extra], row))
+    }
+  })
+  return (record) => {
+    const { valueSchema: schema, value } = record
+    if (value === null) return mode === 'rewrite-with-tombstone' ? withHeaders(record, tombstoneHeaders) : null
+    if (schema === null) return requireNoEnvelope(record)
+    if (schema.type !== 'struct' || !schema.name?.endsWith('.Envelope')) return record
+    const after = extract({ schema, value }, 'after', false)
+    const isDelete = after.value === null
+    const state = isDelete ? extract({ schema, value }, 'before', false) : after
+    // A truncate has neither an old nor a new row.
+    if (state.value === null || (isDelete && mode === 'drop')) return null
+    if (state.schema?.type !== 'struct') throw new RecordError('The row in the envelope is not a struct.')
+    const plan = planOf(schema)
+    const routed = withHeaders(
+      routeField
+        ? {
+            ...record,
+            topic: topicOf(fieldOf(state.schema, state.value, routeField)?.value, routeField) || record.topic
+          }
+        : record,
+      plan.headers.map(({ field, read }) => headerOf(field.name, field.schema, read(value as Row)))
+    )
+    if (isDelete && !isRewriting)
+      return { ...routed, valueSchema: mode === 'tombstone' ? after.schema : null, value: null }
+    const row = withDefaults(state.schema, state.value as Row, replacesNull)
+    if (isRewriting) row.push(String(isDelete))
+    for (const { read } of plan.added) row.push(read(value as Row))
+    return { ...routed, valueSchema: plan.schemaOf(state.schema), value: row }
+  }
+}
+
+/** Debezium would pass such a record on unchanged, and the sink would then receive the envelope instead of the row. */
+function requireNoEnvelope(record: ConnectRecord): ConnectRecord {
+  if (['op', 'source', 'after'].some((name) => fieldOf(null, record.value, name) === undefined)) return record
+  throw new RecordError(
+    'The change event has no schema. Write the topic with schemas, or apply this transform in the source connector.'
+  )
+}
+
+function topicOf(value: ConnectRecord['value'] | undefined, field: string): string {
+  if (value === null) return ''
+  if (typeof value !== 'string') throw new RecordError(`route.by.field needs a string column named ${field}.`)
+  return value.trim() === '' ? '' : value
+}
+
+function headerOf(key: string, schema: ConnectRecord['valueSchema'], value: ConnectRecord['value']): Header {
+  if (value === null) return { key, value }
+  const text = value instanceof Uint8Array ? bufferOf(value).toString('base64') : javaText(schema, value)
+  return { key, value: Buffer.from(text) }
+}
+
+const withHeaders = (record: ConnectRecord, headers: readonly Header[]): ConnectRecord =>
+  headers.length === 0 ? record : { ...record, headers: [...(record.headers ?? []), ...headers] }
