@@ -12,5 +12,5 @@ export { type AclFilter, aclFilterOf, isKnownFilter, matchesAcl, removedAcl } fr
 export { aclProblem } from './acl-problem.ts'
 export { type AclDecision, type AclDefaults, AclRules, superUsersOf } from './acl-rules.ts'
 export { isAddress, normalHost } from './host.ts'
-export { hostProblem, isHostRange } from './host-pattern.ts'
+export { hostMatcher, hostProblem, isHostRange } from './host-pattern.ts'
 export { anonymousPrincipal, brokerPrincipal, principalParts, principalText } from './principals.ts'

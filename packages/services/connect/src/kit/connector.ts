@@ -94,12 +94,17 @@ export interface SinkBatch {
   readonly ends: readonly KafkaOffset[]
 }
 
+export interface AssignedPartition extends TopicPartition {
+  /** Changes if the topic is deleted and created again. */
+  readonly topicId: string
+}
+
 export interface SinkWriter {
   /**
    * Called before the first record of these partitions, with the group's offsets where it has any. Returns the next
    * offsets of the partitions for which the target knows better.
    */
-  assign(partitions: readonly TopicPartition[], committed: readonly KafkaOffset[]): Promise<readonly KafkaOffset[]>
+  assign(partitions: readonly AssignedPartition[], committed: readonly KafkaOffset[]): Promise<readonly KafkaOffset[]>
   /**
    * Returns the offsets below which all records are durable: `batch.ends`, unless the writer buffers. An empty batch
    * arrives at least once a second. After a RecordError, nothing of the batch may have been written. The runtime then

@@ -1,0 +1,15 @@
+import type { SafetySettings } from '../safety/settings.ts'
+
+/** The result of the call `connect.settings`, which a connector's process makes when it starts. */
+export interface ChildSettings {
+  /** The connector's config, in which references to secrets are resolved. */
+  readonly config: Readonly<Record<string, string>>
+  /** Values that must not appear in errors. */
+  readonly secrets: readonly string[]
+  readonly safety: SafetySettings
+}
+
+/** The input of the validation process's call `validate`, which returns a list of problems. */
+export interface ValidationCall extends ChildSettings {
+  readonly name: string
+}

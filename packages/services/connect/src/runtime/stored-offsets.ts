@@ -1,0 +1,86 @@
+import { type ClientContext, Consumer, endOffsets, retry } from '@gregor/client'
+import { isJsonObject, JsonNumber, parseJson } from '@gregor/schemas'
+import type { OffsetFields, SourceOffset } from '../kit/index.ts'
+
+/** A record for partition 0 of the connector's state topic, which is compacted. */
+export interface StateRecord {
+  readonly key: Buffer
+  readonly value: Buffer | null
+}
+
+export interface StoredState {
+  readonly offsets: SourceOffset[]
+  /** The topics that the connector has used (KIP-558). */
+  readonly topics: string[]
+  /** The entries of `SinkContext.state`. */
+  readonly sinkState: Map<string, string>
+}
+
+const stateRecord = (kind: 'offset' | 'topic' | 'state', name: string, value: string | null): StateRecord => ({
+  key: Buffer.from(`${kind}:${name}`),
+  value: value === null ? null : Buffer.from(value)
+})
+
+/** The fields of the partition are sorted, so that equal partitions have the same key. */
+export const offsetRecord = ({ partition, offset }: SourceOffset): StateRecord =>
+  stateRecord(
+    'offset',
+    fieldsText(Object.entries(partition).toSorted(([a], [b]) => (a < b ? -1 : 1))),
+    offset === null ? null : fieldsText(Object.entries(offset))
+  )
+
+export const topicRecord = (topic: string, isUsed: boolean): StateRecord =>
+  stateRecord('topic', topic, isUsed ? '{}' : null)
+
+export const sinkStateRecord = (key: string, value: string | null): StateRecord => stateRecord('state', key, value)
+
+/**
+ * Reads the committed records of a state topic, which must exist. It waits for the transactions that are open when it
+ * starts, so a task must first fence its predecessor.
+ */
+export async function readStoredState(context: ClientContext, topic: string): Promise<StoredState> {
+  const place = { topic, partition: 0 }
+  const [end] = await retry(context, () => endOffsets(context.cluster, [place]))
+  const consumer = new Consumer(context, {
+    readCommitted: true,
+    endOf: () => end!.offset,
+    outOfRange: (_, log) => log.start
+  })
+  const entries = new Map<string, string>()
+  for await (const { records } of consumer.readToEnd([{ ...place, offset: 0 }]))
+    for (const { key, value } of records) {
+      if (value === null) entries.delete(String(key))
+      else entries.set(String(key), value.toString())
+    }
+  context.stopping.throwIfAborted()
+  const ofKind = (kind: string): [string, string][] =>
+    [...entries].flatMap(([key, value]) => (key.startsWith(`${kind}:`) ? [[key.slice(kind.length + 1), value]] : []))
+  return {
+    offsets: ofKind('offset').map(([partition, offset]) => ({
+      partition: fieldsOf(partition),
+      offset: fieldsOf(offset)
+    })),
+    topics: ofKind('topic').map(([name]) => name),
+    sinkState: new Map(ofKind('state'))
+  }
+}
+
+function fieldsText(fields: readonly [string, OffsetFields[string]][]): string {
+  const members = fields.map(
+    ([name, value]) => `${JSON.stringify(name)}:${typeof value === 'bigint' ? value : JSON.stringify(value)}`
+  )
+  return `{${members.join(',')}}`
+}
+
+/** An integer that a number cannot hold exactly becomes a bigint. */
+function fieldsOf(text: string): OffsetFields {
+  const json = parseJson(text)
+  if (!json.ok || !isJsonObject(json.value)) throw new Error(`A stored offset is not a JSON object: ${text}`)
+  return Object.fromEntries(
+    Array.from(json.value, ([name, value]) => {
+      if (!(value instanceof JsonNumber)) return [name, value as string | boolean | null]
+      const number = value.value
+      return [name, Number.isSafeInteger(number) || !/^-?\d+$/.test(value.text) ? number : BigInt(value.text)]
+    })
+  )
+}

@@ -1,0 +1,15 @@
+import type { HostPort } from '@gregor/base'
+
+/** What the broker tells a connector's process about the addresses and files that it may use. */
+export interface SafetySettings {
+  /** `connect.allowed.hosts`. If it is empty, `*` applies. */
+  readonly allowedHosts: readonly string[]
+  /** True if all of the broker's listeners are bound to loopback addresses. */
+  readonly isLoopbackOnly: boolean
+  /** Every known listener of every node, including controller and admin ports. An empty host means this machine. */
+  readonly clusterAddresses: readonly HostPort[]
+  /** `connect.file.roots`. */
+  readonly fileRoots: readonly string[]
+  /** Directories that are closed even inside a root: the log dirs and `connect.secrets.dir`. */
+  readonly closedDirectories: readonly string[]
+}

@@ -1,0 +1,80 @@
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import {
+  Config,
+  type Plugin,
+  type RejectedRecord,
+  type SinkContext
+} from '../../../packages/services/connect/src/kit/index.ts'
+import { openGuard } from '../../../packages/services/connect/src/safety/io/guard.ts'
+
+export interface ContextOptions extends Partial<Pick<SinkContext, 'name' | 'id' | 'task' | 'taskCount'>> {
+  /** `connect.file.roots`. Defaults to the system's temporary directory. */
+  readonly roots?: readonly string[]
+  /** Pass the same map to a task and its successor. */
+  readonly state?: Map<string, string>
+  /** If true, `reject` collects records, as with `errors.tolerance=all`. Otherwise it rejects. */
+  readonly tolerates?: boolean
+}
+
+export interface TestContext extends SinkContext {
+  readonly details: Record<string, string | number | null>
+  readonly rejected: { readonly record: RejectedRecord; readonly error: Error }[]
+  /** Aborts `stopping` and removes `directory`. */
+  stop(): void
+}
+
+/** Returns a context for running a source or a sink without a broker. */
+export function testContext(
+  plugin: Pick<Plugin, 'keys'>,
+  given: Readonly<Record<string, string>>,
+  { roots = [tmpdir()], state = new Map(), tolerates = false, ...identity }: ContextOptions = {}
+): TestContext {
+  const stop = new AbortController()
+  const details: TestContext['details'] = {}
+  const rejected: TestContext['rejected'] = []
+  let directory: string | undefined
+  return {
+    name: 'test',
+    id: 'first',
+    task: 0,
+    taskCount: 1,
+    ...identity,
+    config: new Config(new Map(Object.entries(given)), plugin.keys),
+    guard: openGuard({
+      allowedHosts: [],
+      isLoopbackOnly: true,
+      clusterAddresses: [],
+      fileRoots: roots,
+      closedDirectories: []
+    }),
+    clock: { monotonicMs: () => performance.now(), wallMs: () => Date.now() },
+    pause: (delayMs, signal = stop.signal) => sleep(delayMs, undefined, { signal }).catch(() => sleep(0)),
+    stopping: stop.signal,
+    get directory() {
+      return (directory ??= mkdtempSync(join(tmpdir(), 'gregor-task-')))
+    },
+    details,
+    report: (more) => void Object.assign(details, more),
+    rejected,
+    reject: async (record, error) => {
+      if (!tolerates) throw error
+      rejected.push({ record, error })
+    },
+    state: {
+      get: (key) => state.get(key),
+      put: async (entries) => {
+        for (const [key, value] of entries) {
+          if (value === null) state.delete(key)
+          else state.set(key, value)
+        }
+      }
+    },
+    stop: () => {
+      stop.abort()
+      if (directory !== undefined) rmSync(directory, { recursive: true, force: true })
+    }
+  }
+}
