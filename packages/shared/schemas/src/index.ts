@@ -1,3 +1,4 @@
+export { ByteWriter as AvroWriter } from './avro/binary.ts'
 export { shortestFloat } from './floats.ts'
 export { guidOfBytes, schemaGuid } from './guid.ts'
 export { BoundedWorker } from './io/bounded-worker.ts'

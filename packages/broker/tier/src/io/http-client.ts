@@ -36,15 +36,20 @@ const CONTINUE_WAIT_MS = 1000
 /** S3 closes idle connections after a few seconds, and a request that races with the close has to be retried. */
 const IDLE_MS = 4000
 
+/** Returns the IP address to connect to, or rejects to prevent the connection. */
+export type Resolve = (host: string, port: number) => Promise<string>
+
 /** An HTTP client with keep-alive and a deadline for each step of a request. It does not follow redirects. */
 export class HttpClient {
   readonly #timeoutMs: number
+  readonly #resolve: Resolve | undefined
   readonly #stalls = new StallDetector()
   readonly #plain = new http.Agent({ keepAlive: true, timeout: IDLE_MS })
   readonly #secure = new https.Agent({ keepAlive: true, timeout: IDLE_MS })
 
-  constructor(timeoutMs: number) {
+  constructor(timeoutMs: number, resolve?: Resolve) {
     this.#timeoutMs = timeoutMs
+    this.#resolve = resolve
   }
 
   /**
@@ -53,14 +58,17 @@ export class HttpClient {
    */
   async send(request: HttpRequest): Promise<HttpResponse> {
     const { method, url, body, signal } = request
+    const port = Number(url.port || (url.protocol === 'https:' ? 443 : 80))
+    const resolved = this.#resolve && { hostname: await this.#resolve(url.hostname.replace(/^\[(.*)\]$/, '$1'), port) }
     signal.throwIfAborted()
-    const headers = { ...request.headers, ...(body && { 'content-length': String(body.sizeBytes) }) }
+    // Node takes the name that it expects in the certificate from the Host header.
+    const headers = { ...request.headers, host: url.host, ...(body && { 'content-length': String(body.sizeBytes) }) }
     // The object store closes the connection when it rejects a request. The response is lost if the client is still
     // sending the body.
     const expectsContinue = (body?.sizeBytes ?? 0) > SMALL_BYTES
     const [client, agent] = url.protocol === 'https:' ? [https, this.#secure] : [http, this.#plain]
     const expect = expectsContinue && { expect: '100-continue' }
-    const outgoing = client.request(url, { method, agent, headers: { ...headers, ...expect } })
+    const outgoing = client.request(url, { ...resolved, method, agent, headers: { ...headers, ...expect } })
     const exchange = new Exchange(outgoing, request, this.#timeoutMs)
     this.#stalls.started(exchange)
     try {

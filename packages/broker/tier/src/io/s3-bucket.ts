@@ -7,11 +7,13 @@ import { RenewedCredentials } from '../s3/credentials.ts'
 import { CredentialsError, TransientError, refusalError, type S3Action, unexpectedResponse } from '../s3/refusals.ts'
 import { parseList } from '../s3/xml.ts'
 import { type CredentialSources, fetchCredentials } from './credential-sources.ts'
-import { type HttpResponse, HttpClient, type HttpRequest } from './http-client.ts'
+import { type HttpResponse, HttpClient, type HttpRequest, type Resolve } from './http-client.ts'
 
 export interface S3Options extends Pick<CredentialSources, 'environment'> {
   /** The maximum backoff for each retry. */
   readonly retryPausesMs?: readonly number[]
+  /** Replaces the system's name resolution for every request, even if the host is an IP address. */
+  readonly resolve?: Resolve
 }
 
 export interface S3Bucket extends Bucket {
@@ -45,9 +47,9 @@ class S3Client implements S3Bucket {
   /** The signer derives one signing key for each combination of secret and day. */
   readonly #signingKeys = new Map<string, ArrayBuffer>()
 
-  constructor(settings: S3Settings, { environment, retryPausesMs = RETRY_PAUSES_MS }: S3Options) {
+  constructor(settings: S3Settings, { environment, retryPausesMs = RETRY_PAUSES_MS, resolve }: S3Options) {
     this.#address = addressOf(settings)
-    this.#http = new HttpClient(settings['gregor.tier.timeout.ms'])
+    this.#http = new HttpClient(settings['gregor.tier.timeout.ms'], resolve)
     this.#retryPausesMs = retryPausesMs
     const { signal } = this.#closed
     setMaxListeners(Infinity, signal)

@@ -1,6 +1,9 @@
 import type { BrokerConfigValues } from '@gregor/config'
 
-export type S3Settings = Pick<BrokerConfigValues, Extract<keyof BrokerConfigValues, `gregor.tier.${string}`>>
+type S3Key = 'bucket' | 'endpoint' | 'region' | 'path.style' | 'timeout.ms'
+type CredentialKey = 'credentials' | 'access.key.id' | 'secret.access.key'
+
+export type S3Settings = Pick<BrokerConfigValues, `gregor.tier.${S3Key | CredentialKey}`>
 
 export interface S3Address {
   readonly bucket: string

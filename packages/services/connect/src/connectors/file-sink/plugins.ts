@@ -1,3 +1,30 @@
-import type { Plugin } from '../../kit/index.ts'
+import type { Config, Plugin, Sink } from '../../kit/index.ts'
+import { checkConfluent, confluentKeys, confluentSettings, confluentTuningKeys } from './confluent-keys.ts'
+import { checkFiles, fileKeys, fileSettings } from './keys.ts'
+import { checkS3, s3Keys } from './s3-keys.ts'
+import type { SinkSettings } from './settings.ts'
 
-export const fileSinkPlugins: readonly Plugin[] = []
+async function loadS3(settingsOf: (config: Config) => SinkSettings): Promise<Sink> {
+  const [{ fileSink }, { s3Target }] = await Promise.all([import('./io/sink.ts'), import('./io/s3-target.ts')])
+  return fileSink(settingsOf, s3Target)
+}
+
+export const fileSinkPlugins: readonly Plugin[] = [
+  {
+    name: 's3-sink',
+    type: 'sink',
+    doc: 'Writes topics to an S3 bucket as Parquet, Avro, JSON lines or CSV, exactly once.',
+    keys: [...s3Keys({}), ...fileKeys('parquet')],
+    check: (config) => [...checkS3(config), ...checkFiles(config)],
+    load: () => loadS3(fileSettings)
+  },
+  {
+    name: 'io.confluent.connect.s3.S3SinkConnector',
+    type: 'sink',
+    doc: "The S3 sink with the keys, defaults and object names of Confluent's connector.",
+    keys: confluentKeys,
+    tuningKeys: confluentTuningKeys,
+    check: checkConfluent,
+    load: () => loadS3(confluentSettings)
+  }
+]

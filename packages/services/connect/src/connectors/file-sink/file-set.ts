@@ -1,0 +1,140 @@
+import { type FileFormat, type FormatSettings, openFormat, type Row } from '../../formats/write/index.ts'
+import type { Schema, SinkRecord } from '../../kit/index.ts'
+import { perSchema } from '../../values/index.ts'
+import type { Layout } from './layout.ts'
+import { OpenFile, signatureOf } from './open-file.ts'
+import type { Spool } from './ports.ts'
+import { fileFinder, type Plan, type PlannedFile } from './progress.ts'
+import type { SinkSettings } from './settings.ts'
+
+/** These two limits keep a plan well below the size limit of a record in the state topic. */
+const FILES_MAX = 1000
+const RUNS_MAX = 200_000
+
+/** The files that hold one range of a partition's offsets. They are closed together. */
+export interface FileSet {
+  readonly first: number
+  readonly files: ReadonlyMap<string, OpenFile>
+  readonly sizeBytes: number
+  readonly formatSettings: FormatSettings
+  readonly format: FileFormat
+  /** Set if a predecessor has already fixed the files. */
+  readonly plan?: Plan
+}
+
+export interface FileSetParts {
+  readonly settings: SinkSettings
+  readonly format: FileFormat
+  readonly layout: Layout
+  readonly spool: Spool
+}
+
+/** A record that has passed every check, so that adding it cannot fail. */
+export interface PreparedRecord {
+  readonly record: SinkRecord
+  readonly row: Row
+  readonly directory: string
+  readonly timeMs: number
+}
+
+/** A file set that grows until it reaches a limit. */
+export class GrowingSet implements FileSet {
+  readonly first: number
+  readonly files = new Map<string, OpenFile>()
+  readonly formatSettings: FormatSettings
+  readonly format: FileFormat
+  /** The monotonic time at which the files are closed even if no further record arrives. */
+  readonly deadlineMs: number
+  sizeBytes = 0
+  isFull = false
+  readonly #parts: FileSetParts
+  #firstTimeMs = NaN
+  #records = 0
+  #runs = 0
+  #last: OpenFile | undefined
+
+  constructor(parts: FileSetParts, first: number, deadlineMs: number) {
+    this.#parts = parts
+    this.first = first
+    this.deadlineMs = deadlineMs
+    this.formatSettings = parts.settings.format
+    this.format = parts.format
+  }
+
+  /** Whether a record with this time belongs to the next set. */
+  endsBefore(timeMs: number): boolean {
+    return timeMs - this.#firstTimeMs >= this.#parts.settings.limits.spanMs
+  }
+
+  add({ record, row, directory, timeMs }: PreparedRecord): OpenFile {
+    const { settings, layout, spool } = this.#parts
+    const key = settings.separatesSchemas ? `${directory}\n${signatureOf(row.schema)}` : directory
+    let file = this.files.get(key)
+    if (file === undefined) {
+      file = new OpenFile(`${directory}/${layout.fileNameOf(record.origin)}`, spool)
+      this.files.set(key, file)
+    }
+    const startsRun = file !== this.#last
+    if (startsRun) this.#runs++
+    this.#last = file
+    if (Number.isNaN(this.#firstTimeMs)) this.#firstTimeMs = timeMs
+    this.sizeBytes += file.add(row, startsRun ? record.origin.offset : undefined)
+    this.isFull =
+      ++this.#records >= settings.limits.records ||
+      file.sizeBytes >= settings.limits.fileBytes ||
+      this.files.size >= FILES_MAX ||
+      this.#runs >= RUNS_MAX
+    return file
+  }
+}
+
+/** Collects the records of a predecessor's plan again, for the files that the predecessor did not write. */
+export class PlannedSet implements FileSet {
+  readonly first: number
+  readonly plan: Plan
+  readonly files = new Map<string, OpenFile>()
+  readonly formatSettings: FormatSettings
+  readonly format: FileFormat
+  sizeBytes = 0
+  readonly #missing: ReadonlySet<PlannedFile>
+  readonly #spool: Spool
+  readonly #fileOf: (offset: number) => PlannedFile
+
+  constructor(first: number, plan: Plan, missing: ReadonlySet<PlannedFile>, spool: Spool) {
+    this.first = first
+    this.plan = plan
+    this.formatSettings = plan.format
+    this.format = openFormat(plan.format)
+    this.#missing = missing
+    this.#spool = spool
+    this.#fileOf = fileFinder(plan)
+  }
+
+  /** Returns undefined if the record's file has been written. */
+  add(record: SinkRecord): OpenFile | undefined {
+    const planned = this.#fileOf(record.origin.offset)
+    if (!this.#missing.has(planned)) return undefined
+    const row = this.format.prepare(rowOf(record))
+    let file = this.files.get(planned.path)
+    if (file === undefined) this.files.set(planned.path, (file = new OpenFile(planned.path, this.#spool)))
+    this.sizeBytes += file.add(row)
+    return file
+  }
+}
+
+const tombstoneSchema = perSchema((key): Schema => ({
+  type: 'struct',
+  optional: false,
+  name: 'Tombstone',
+  fields: [
+    { name: 'key', schema: { ...key, optional: true } },
+    { name: 'offset', schema: { type: 'int64', optional: false } }
+  ]
+}))
+
+/** A tombstone is written as its key and offset. */
+export function rowOf({ keySchema, key, valueSchema, value, origin }: SinkRecord): Row {
+  if (value !== null) return { schema: valueSchema, value }
+  if (keySchema !== null) return { schema: tombstoneSchema(keySchema), value: [key, origin.offset] }
+  return { schema: null, value: new Map(Object.entries({ key, offset: origin.offset })) }
+}

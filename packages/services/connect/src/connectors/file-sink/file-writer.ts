@@ -1,0 +1,167 @@
+import type { TopicPartition } from '@gregor/client'
+import { openFormat } from '../../formats/write/index.ts'
+import {
+  type KafkaOffset,
+  RecordError,
+  type SinkBatch,
+  type SinkContext,
+  type SinkRecord,
+  type SinkWriter
+} from '../../kit/index.ts'
+import { type FileSet, type FileSetParts, GrowingSet, PlannedSet } from './file-set.ts'
+import { Layout } from './layout.ts'
+import type { OpenFile } from './open-file.ts'
+import { PartitionFiles } from './partition-files.ts'
+import type { Spool, Target } from './ports.ts'
+import { parseProgress } from './progress.ts'
+import { missingFiles, publish } from './publish.ts'
+import type { SinkSettings } from './settings.ts'
+
+/** Bounds the memory for plans, and the work that a failure makes the successor repeat. */
+const SETS_PER_COMMIT = 16
+/** Each open file takes about 2 KB of memory. */
+const OPEN_FILES_MAX = 10_000
+
+const keyOf = ({ topic, partition }: Pick<KafkaOffset, 'topic' | 'partition'>): string => `files:${topic}:${partition}`
+
+export class FileWriter implements SinkWriter {
+  readonly #context: SinkContext
+  readonly #parts: FileSetParts
+  readonly #openTarget: () => Promise<Target>
+  readonly #partitions = new Map<string, PartitionFiles>()
+  /** Connected only during a call, because servers close a connection that is idle between two files. */
+  #target: Target | undefined
+  readonly #figures = { filesWritten: 0, lastFile: null as string | null, tombstonesIgnored: 0 }
+
+  constructor(context: SinkContext, settings: SinkSettings, spool: Spool, openTarget: () => Promise<Target>) {
+    this.#context = context
+    this.#parts = { settings, spool, format: openFormat(settings.format), layout: new Layout(settings) }
+    this.#openTarget = openTarget
+  }
+
+  async assign(
+    partitions: readonly (TopicPartition & { topicId?: string })[],
+    committed: readonly KafkaOffset[]
+  ): Promise<KafkaOffset[]> {
+    const { id, state, clock } = this.#context
+    const groupOffsets = new Map(committed.map((it) => [keyOf(it), it.offset]))
+    const positions: KafkaOffset[] = []
+    try {
+      for (const { topic, partition, topicId } of partitions) {
+        const [key, owner] = [keyOf({ topic, partition }), `${id}:${topicId}`]
+        const files = new PartitionFiles({ topic, partition, key, owner }, this.#parts, clock)
+        this.#partitions.set(key, files)
+        const text = state.get(key)
+        const progress = text === undefined ? undefined : parseProgress(text)
+        if (progress?.owner !== owner) continue
+        const { next, plan } = progress
+        if ((groupOffsets.get(key) ?? -1) >= (plan?.end ?? next)) continue
+        const missing = plan && (await missingFiles(await this.#connect(), plan))
+        if (plan && missing?.size) files.open = new PlannedSet(next, plan, missing, this.#parts.spool)
+        positions.push({ topic, partition, offset: files.open?.first ?? plan?.end ?? next })
+      }
+    } finally {
+      await this.#disconnect()
+    }
+    return positions
+  }
+
+  async write({ records, ends }: SinkBatch): Promise<KafkaOffset[]> {
+    const nowMs = this.#context.clock.wallMs()
+    const touched = new Set<OpenFile | undefined>()
+    for (const record of records) {
+      try {
+        touched.add(this.#add(record, nowMs))
+      } catch (error) {
+        if (!(error instanceof RecordError)) throw error
+        await this.#context.reject(record, error)
+      }
+    }
+    for (const file of touched) file?.spool()
+    await this.#parts.spool.relieve()
+    const advanced = new Set(ends.map((end) => this.#partitionOf(end)))
+    for (const end of ends) this.#partitionOf(end).advance(end.offset)
+    this.#closeDue()
+    for (const partition of await this.#publishClosed()) advanced.add(partition)
+    this.#context.report({ ...this.#figures, spooledBytes: this.#total((set) => set.sizeBytes) })
+    return [...advanced].map(({ identity: { topic, partition }, durable }) => ({ topic, partition, offset: durable }))
+  }
+
+  close(): Promise<void> {
+    return this.#parts.spool.close()
+  }
+
+  #add(record: SinkRecord, nowMs: number): OpenFile | undefined {
+    const { tombstones } = this.#parts.settings
+    if (record.value !== null || tombstones === 'write') return this.#partitionOf(record.origin).add(record, nowMs)
+    if (tombstones === 'fail') {
+      throw new RecordError('The record is a tombstone. Set behavior.on.null.values to say what should happen to it.')
+    }
+    this.#figures.tombstonesIgnored++
+    return undefined
+  }
+
+  #partitionOf(origin: KafkaOffset): PartitionFiles {
+    return this.#partitions.get(keyOf(origin))!
+  }
+
+  #closeDue(): void {
+    const nowMs = this.#context.clock.monotonicMs()
+    for (const partition of this.#partitions.values()) {
+      if (partition.open instanceof GrowingSet && nowMs >= partition.open.deadlineMs) partition.close()
+    }
+    this.#closeLargest((set) => set.sizeBytes, this.#parts.settings.limits.spoolBytes)
+    this.#closeLargest((set) => set.files.size, OPEN_FILES_MAX)
+  }
+
+  #total(measure: (set: FileSet) => number): number {
+    let total = 0
+    for (const { open } of this.#partitions.values()) if (open !== undefined) total += measure(open)
+    return total
+  }
+
+  #closeLargest(measure: (set: FileSet) => number, limit: number): void {
+    let total = this.#total(measure)
+    if (total <= limit) return
+    const growing = [...this.#partitions.values()].filter(({ open }) => open instanceof GrowingSet)
+    for (const partition of growing.sort((a, b) => measure(b.open!) - measure(a.open!))) {
+      if (total <= limit) return
+      total -= measure(partition.open!)
+      partition.close()
+    }
+  }
+
+  /** Returns the partitions whose files it has written. */
+  async #publishClosed(): Promise<PartitionFiles[]> {
+    const waiting = [...this.#partitions.values()].filter(({ closed }) => closed.length > 0)
+    const published = new Set<PartitionFiles>()
+    try {
+      // A task that must stop has only a few seconds, so it leaves the remaining sets to its successor.
+      while (waiting.length > 0 && !this.#context.stopping.aborted) {
+        const group = waiting.splice(0, SETS_PER_COMMIT)
+        const sets = group.map(({ closed }) => closed[0]!)
+        const paths = await publish(sets, this.#context.state, () => this.#connect())
+        this.#figures.filesWritten += paths.length
+        this.#figures.lastFile = paths.at(-1) ?? this.#figures.lastFile
+        for (const partition of group) {
+          partition.closed.shift()
+          published.add(partition)
+          if (partition.closed.length > 0) waiting.push(partition)
+        }
+      }
+    } finally {
+      await this.#disconnect()
+    }
+    return [...published]
+  }
+
+  async #connect(): Promise<Target> {
+    return (this.#target ??= await this.#openTarget())
+  }
+
+  async #disconnect(): Promise<void> {
+    const target = this.#target
+    this.#target = undefined
+    await target?.close()
+  }
+}

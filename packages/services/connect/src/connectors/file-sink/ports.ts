@@ -1,0 +1,45 @@
+import type { Value } from '../../kit/index.ts'
+
+/** A file that has been encoded on the local disk. */
+export interface EncodedFile {
+  readonly sizeBytes: number
+  readonly crc32c: number
+  chunks(): AsyncIterable<Uint8Array>
+}
+
+/** A connection to a bucket or a directory. Paths are relative to the configured directory. */
+export interface Target {
+  /** The number of files that may be handled at the same time. */
+  readonly concurrency: number
+  /** Returns undefined if the file does not exist. */
+  sizeOf(path: string): Promise<number | undefined>
+  read(path: string, sizeBytes: number): AsyncIterable<Uint8Array>
+  /** Makes the whole file appear at once. Returns false, and changes nothing, if the file already exists. */
+  create(path: string, file: EncodedFile): Promise<boolean>
+  close(): Promise<void>
+}
+
+/** Consecutive rows of one file. */
+export interface Chunk {
+  /** For each row, the index of its schema among the schemas of the file. */
+  readonly schemas: number[]
+  readonly values: Value[]
+  /** The offsets at which the partition's records switched to this file. */
+  readonly starts: number[]
+}
+
+/** Holds the rows of open files on the local disk. Nothing in it outlives the task. */
+export interface Spool {
+  create(): SpoolFile
+  /** Moves appended chunks to the disk if they take too much memory. */
+  relieve(): Promise<void>
+  close(): Promise<void>
+}
+
+export interface SpoolFile {
+  append(chunk: Chunk): void
+  chunks(): AsyncIterable<Chunk>
+  /** Stores the encoded form of the file. */
+  store(bytes: AsyncIterable<Uint8Array>): Promise<EncodedFile>
+  remove(): Promise<void>
+}

@@ -1,0 +1,63 @@
+import { deflateRawSync, inflateRawSync } from 'node:zlib'
+import type { FormatSettings } from '../../formats/write/index.ts'
+
+export interface PlannedFile {
+  readonly path: string
+  /** A file has the records from each of these offsets up to the next offset that starts a run in any file. */
+  readonly starts: readonly number[]
+  /** One checksum for each version of the file that a task may have written. Compaction can make versions differ. */
+  readonly checksums: readonly string[]
+}
+
+/**
+ * Fixes which offsets go to which file, before any of the files is written. It lists the offsets themselves, so a
+ * successor gets the same result with another clock, time zone or transform.
+ */
+export interface Plan {
+  /** The offset after the planned records. */
+  readonly end: number
+  readonly format: FormatSettings
+  readonly files: readonly PlannedFile[]
+}
+
+/** A partition's entry in the connector's state. */
+export interface Progress {
+  /** The entry is obsolete once the offsets have been altered or the topic has been created again. */
+  readonly owner: string
+  /** All records before this offset have been written. */
+  readonly next: number
+  readonly plan?: Plan
+}
+
+const mapStarts = (plan: Plan, change: (starts: readonly number[]) => number[]): Plan => ({
+  ...plan,
+  files: plan.files.map((file) => ({ ...file, starts: change(file.starts) }))
+})
+
+/** A plan is compressed, because it has many starts if records alternate between files. */
+export function printProgress({ plan, ...rest }: Progress): string {
+  const compact = plan && mapStarts(plan, (starts) => starts.map((start, at) => start - (starts[at - 1] ?? 0)))
+  return JSON.stringify({ ...rest, plan: compact && deflateRawSync(JSON.stringify(compact)).toString('base64') })
+}
+
+export function parseProgress(text: string): Progress {
+  const { plan, ...rest } = JSON.parse(text) as Omit<Progress, 'plan'> & { plan?: string }
+  if (plan === undefined) return rest
+  const compact = JSON.parse(inflateRawSync(Buffer.from(plan, 'base64')).toString()) as Plan
+  const sums = (steps: readonly number[]): number[] => {
+    let sum = 0
+    return steps.map((step) => (sum += step))
+  }
+  return { ...rest, plan: mapStarts(compact, sums) }
+}
+
+/** Returns a function that finds the file of an offset. Offsets before the first run belong to the first file. */
+export function fileFinder({ files }: Plan): (offset: number) => PlannedFile {
+  const runs = files.flatMap((file) => file.starts.map((start) => ({ start, file }))).sort((a, b) => a.start - b.start)
+  let at = 0
+  // Offsets only increase.
+  return (offset) => {
+    while ((runs[at + 1]?.start ?? Infinity) <= offset) at++
+    return runs[at]!.file
+  }
+}

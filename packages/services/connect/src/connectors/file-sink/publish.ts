@@ -1,0 +1,97 @@
+import { Semaphore } from '@gregor/base'
+import { crc32c } from '@gregor/protocol'
+import type { SinkContext } from '../../kit/index.ts'
+import type { FileSet } from './file-set.ts'
+import type { EncodedFile, Target } from './ports.ts'
+import { type Plan, type PlannedFile, printProgress } from './progress.ts'
+
+export interface ClosedSet {
+  /** The key and the owner of the partition's entry in the state. */
+  readonly key: string
+  readonly owner: string
+  readonly set: FileSet
+  readonly end: number
+}
+
+interface Upload {
+  readonly file: PlannedFile
+  readonly encoded: EncodedFile
+}
+
+const checksumOf = (file: Pick<EncodedFile, 'sizeBytes' | 'crc32c'>): string => `${file.sizeBytes}:${file.crc32c}`
+
+/**
+ * Writes the files of sets from different partitions, and returns their paths. A file is written only after its plan
+ * has been committed, so every task that ever writes a name puts the same offsets into it.
+ */
+export async function publish(
+  closed: readonly ClosedSet[],
+  state: SinkContext['state'],
+  connect: () => Promise<Target>
+): Promise<string[]> {
+  const plans = new Map<string, string>()
+  const uploads: Upload[] = []
+  for (const { key, owner, set, end } of closed) {
+    plans.set(key, printProgress({ owner, next: set.first, plan: await encode(set, end, uploads) }))
+  }
+  // Connecting first keeps a plan from being fixed, with the current config, for a target that is down.
+  const target = await connect()
+  await state.put(plans)
+  await eachAtOnce(target, uploads, async ({ file, encoded }) => {
+    // Looking first also protects other people's files in a store that ignores If-None-Match.
+    if ((await isWritten(target, file)) || (await target.create(file.path, encoded))) return
+    if (!(await isWritten(target, file))) throw new Error(`The file ${file.path} was removed while it was written.`)
+  })
+  await state.put(new Map(closed.map(({ key, owner, end }) => [key, printProgress({ owner, next: end })])))
+  for (const { set } of closed) for (const file of set.files.values()) await file.remove()
+  return uploads.map(({ file }) => file.path)
+}
+
+async function encode(set: FileSet, end: number, uploads: Upload[]): Promise<Plan> {
+  const files = new Map(set.plan?.files.map((file) => [file.path, file]))
+  for (const open of set.files.values()) {
+    const { encoded, starts } = await open.encode(set.format)
+    const before = files.get(open.path) ?? { path: open.path, starts, checksums: [] }
+    const file = { ...before, checksums: [...new Set([...before.checksums, checksumOf(encoded)])] }
+    files.set(file.path, file)
+    uploads.push({ file, encoded })
+  }
+  return { end, format: set.formatSettings, files: [...files.values()] }
+}
+
+export async function missingFiles(target: Target, plan: Plan): Promise<Set<PlannedFile>> {
+  const missing = new Set<PlannedFile>()
+  await eachAtOnce(target, plan.files, async (file) => {
+    if (!(await isWritten(target, file))) missing.add(file)
+  })
+  return missing
+}
+
+/** Throws if a file has the name but not the content, because skipping it would lose records. */
+async function isWritten(target: Target, { path, checksums }: PlannedFile): Promise<boolean> {
+  const sizeBytes = await target.sizeOf(path)
+  if (sizeBytes === undefined) return false
+  if (checksums.some((checksum) => checksum.startsWith(`${sizeBytes}:`))) {
+    let sum = 0
+    for await (const chunk of target.read(path, sizeBytes)) sum = crc32c(chunk, sum)
+    if (checksums.includes(checksumOf({ sizeBytes, crc32c: sum }))) return true
+  }
+  throw new Error(
+    `The file ${path} already exists with other content, and will not be overwritten. This happens if the topic was created again, the offsets were reset, or another connector uses the same directory. Move the old files away, or configure another directory.`
+  )
+}
+
+/** Starts nothing after a failure, and waits for the calls in progress before it throws. */
+async function eachAtOnce<Item>(
+  target: Target,
+  items: readonly Item[],
+  work: (item: Item) => Promise<void>
+): Promise<void> {
+  const slots = new Semaphore(target.concurrency)
+  const errors: unknown[] = []
+  const attempt = async (item: Item): Promise<void> => {
+    if (errors.length === 0) await work(item).catch((error: unknown) => errors.push(error))
+  }
+  await Promise.all(items.map((item) => slots.run(() => attempt(item))))
+  if (errors.length > 0) throw errors[0]
+}

@@ -1,0 +1,93 @@
+import type { Config, ConfigKey, Problem } from '../../kit/index.ts'
+
+const group = 'Bucket'
+
+/** `defaults` has the defaults that differ between `s3-sink` and Confluent's connector. */
+export function s3Keys(defaults: Readonly<Record<string, string>>): ConfigKey[] {
+  const keys: ConfigKey[] = [
+    {
+      name: 's3.bucket.name',
+      type: 'STRING',
+      group,
+      isRequired: true,
+      isAddress: true,
+      doc: 'The bucket, which must already exist.'
+    },
+    {
+      name: 's3.region',
+      type: 'STRING',
+      group,
+      isAddress: true,
+      doc: "The bucket's region. If it is not set, the region in store.url or us-east-1 is used."
+    },
+    {
+      name: 'store.url',
+      type: 'STRING',
+      group,
+      isAddress: true,
+      doc: "The URL of an S3-compatible store, without the bucket. The default is AWS's endpoint for the region."
+    },
+    {
+      name: 'aws.access.key.id',
+      type: 'STRING',
+      group,
+      isRequired: true,
+      doc: "The access key. The connector never uses the broker's credentials or the role of its host."
+    },
+    {
+      name: 'aws.secret.access.key',
+      type: 'PASSWORD',
+      group,
+      isRequired: true,
+      doc: 'The secret for aws.access.key.id.'
+    },
+    {
+      name: 's3.path.style.access.enabled',
+      type: 'BOOLEAN',
+      group,
+      isAddress: true,
+      doc: 'Whether the bucket is part of the path instead of the host name. If it is not set, only AWS gets the bucket in the host name.'
+    },
+    {
+      name: 'topics.dir',
+      type: 'STRING',
+      group,
+      default: 'topics',
+      doc: "The prefix of all objects, which may be empty. Each topic's directory is below it."
+    }
+  ]
+  return keys.map((key) => (key.name in defaults ? { ...key, default: defaults[key.name]! } : key))
+}
+
+/** Returns an empty string, or a prefix that ends with a slash. */
+export const prefixOf = (config: Config): string =>
+  config
+    .string('topics.dir')
+    .split('/')
+    .map((name) => name && `${name}/`)
+    .join('')
+
+const forms: readonly (readonly [key: string, pattern: RegExp, expected: string])[] = [
+  ['s3.bucket.name', /^\w[\w.-]*$/, 'the name of a bucket, without s3:// or a path'],
+  ['s3.region', /^[\w-]+$/, 'the name of a region, such as eu-west-1'],
+  [
+    'store.url',
+    /^(?:https?:\/\/[^\s/\\?#@]+\/?)?$/,
+    'a URL without a path or a login, such as https://s3.example.com:9000'
+  ],
+  [
+    'topics.dir',
+    /^(?!(?:.*\/)?\.\.?(?:\/|$))[^\p{Cc}\p{Cs}]{0,200}$/u,
+    'a path of at most 200 characters, without . or .. as a name'
+  ]
+]
+
+export function checkS3(config: Config): Problem[] {
+  return forms.flatMap(([key, pattern, expected]) => {
+    const value = config.optional(key)
+    // A reference to a secret is resolved only when a task starts.
+    if (value === undefined || value.includes('${')) return []
+    const isValid = pattern.test(value) && (key !== 'store.url' || value === '' || URL.canParse(value))
+    return isValid ? [] : [{ key, message: `${key} must be ${expected}.` }]
+  })
+}

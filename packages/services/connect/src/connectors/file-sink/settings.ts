@@ -1,0 +1,40 @@
+import type { FormatSettings } from '../../formats/write/format.ts'
+
+/** How the directory below a topic's directory is chosen. */
+export type Partitioner =
+  | { readonly by: 'nothing' | 'partition' }
+  | { readonly by: 'fields'; readonly fields: readonly string[] }
+  /** `pattern` is in the syntax of Joda-Time. Times are rounded down to a multiple of `durationMs` first. */
+  | { readonly by: 'time'; readonly pattern: string; readonly durationMs: number }
+
+/** What the keys of all three connectors are translated to. */
+export interface SinkSettings {
+  readonly format: FormatSettings
+  readonly partitioner: Partitioner
+  /** The source of a record's time. A field name can have dots for nested fields. */
+  readonly time: 'clock' | 'record' | { readonly field: string }
+  readonly timeZone: string
+  readonly naming: { readonly delimiter: string; readonly offsetDigits: number; readonly extension: string }
+  readonly tombstones: 'write' | 'ignore' | 'fail'
+  /** If set, records with different schemas go to different files. */
+  readonly separatesSchemas: boolean
+  /** A partition's open files are closed when one of these limits is reached. Infinity turns a limit off. */
+  readonly limits: {
+    readonly fileBytes: number
+    readonly records: number
+    readonly ageMs: number
+    /** The distance from the time of the first record. */
+    readonly spanMs: number
+    /** An interval on the clock, counted from midnight. */
+    readonly scheduleMs: number
+    /** The size of all open files of a task. */
+    readonly spoolBytes: number
+  }
+}
+
+/** Returns the extension that Confluent's connector uses, such as `.snappy.parquet` or `.json.gz`. */
+export function extensionOf({ name, compression }: FormatSettings, plain = `.${name}`): string {
+  if (name === 'avro' || compression === 'none') return plain
+  const short = compression === 'gzip' ? '.gz' : '.snappy'
+  return name === 'parquet' ? short + plain : plain + short
+}

@@ -1,0 +1,117 @@
+import type { AvroWriter } from '@gregor/schemas'
+import type { Schema, StructSchema, Value } from '../../kit/index.ts'
+import { type Leaf, leafOf } from './leaves.ts'
+import { isGroup } from './merge-schemas.ts'
+
+interface AvroType {
+  /** The type as it appears in a schema. */
+  readonly json: unknown
+  readonly write: (output: AvroWriter, value: Value) => void
+}
+
+const primitiveNames = ['null', 'boolean', 'int', 'long', 'float', 'double', 'bytes', 'string']
+
+/** `taken` has the names of the records that the schema already defines. Avro allows one definition for each name. */
+export function avroTypeOf(schema: Schema, taken = new Set(primitiveNames)): AvroType {
+  const present = presentTypeOf(schema, taken)
+  if (!schema.optional) return present
+  return {
+    json: ['null', present.json],
+    write(output, value) {
+      output.long(value === null ? 0 : 1)
+      if (value !== null) present.write(output, value)
+    }
+  }
+}
+
+function presentTypeOf(schema: Schema, taken: Set<string>): AvroType {
+  if (isGroup(schema)) return recordOf(schema, taken)
+  if (schema.type === 'array') {
+    const item = avroTypeOf(schema.items, taken)
+    return { json: { type: 'array', items: item.json }, write: (output, it) => writeAll(output, item, it as Value[]) }
+  }
+  if (schema.type !== 'map') return leafTypeOf(leafOf(schema)!)
+  const fields = [
+    { name: 'key', schema: { ...schema.keys, optional: false } },
+    { name: 'value', schema: schema.values }
+  ]
+  const entry = recordOf({ type: 'struct', optional: false, name: 'MapEntry', fields }, taken)
+  // Avro's maps have string keys. An array of entries is encoded in the same way, and allows other keys.
+  const isMap = leafOf(schema.keys)?.type === 'string'
+  return {
+    json: isMap ? { type: 'map', values: entry.json.fields[1]!.type } : { type: 'array', items: entry.json },
+    write: (output, value) => writeAll(output, entry, [...(value as Map<Value, Value>)])
+  }
+}
+
+function writeAll(output: AvroWriter, { write }: AvroType, items: readonly Value[]): void {
+  if (items.length > 0) output.long(items.length)
+  for (const item of items) write(output, item)
+  output.long(0)
+}
+
+function recordOf(schema: StructSchema, taken: Set<string>): AvroType & { json: { fields: { type: unknown }[] } } {
+  // A name without a namespace would inherit the namespace of the enclosing record, and could then be a duplicate.
+  const parts = (schema.name ?? 'Record').split('.').map(validName)
+  const last = parts.pop()!
+  const name = unique([...parts, primitiveNames.includes(last) ? `${last}_` : last].join('.'), taken)
+  const types = schema.fields.map((field) => avroTypeOf(field.schema, taken))
+  const fieldNames = new Set(schema.fields.map((field) => field.name))
+  const fields = schema.fields.map((field, at) => ({
+    name: validName(field.name) === field.name ? field.name : unique(validName(field.name), fieldNames),
+    type: types[at]!.json,
+    ...(field.schema.optional && { default: null })
+  }))
+  const json = { type: 'record', name, ...(parts.length === 0 && { namespace: '' }), fields }
+  return { json, write: (output, value) => types.forEach(({ write }, at) => write(output, (value as Value[])[at]!)) }
+}
+
+const validName = (name: string): string => name.replaceAll(/\W/gu, '_').replace(/^(?![A-Za-z_])/, '_')
+
+function unique(wanted: string, taken: Set<string>): string {
+  let name = wanted
+  for (let count = 2; taken.has(name); count++) name = `${wanted}_${count}`
+  taken.add(name)
+  return name
+}
+
+function leafTypeOf(leaf: Leaf): AvroType {
+  const { convert = (value) => value } = leaf
+  const integer: AvroType['write'] = (output, value) => output.long(convert(value) as number)
+  const bytes: AvroType['write'] = (output, value) => output.bytes(value as Uint8Array)
+  switch (leaf.type) {
+    case 'boolean':
+      return { json: 'boolean', write: (output, value) => output.fixed(Uint8Array.of(Number(value))) }
+    case 'int8':
+    case 'int16':
+    case 'int32':
+      return { json: 'int', write: integer }
+    case 'int64':
+      return { json: 'long', write: integer }
+    case 'float32':
+      return { json: 'float', write: (output, value) => output.float(value as number) }
+    case 'float64':
+      return { json: 'double', write: (output, value) => output.double(value as number) }
+    case 'string':
+      return { json: 'string', write: (output, value) => output.bytes(Buffer.from(convert(value) as string)) }
+    case 'bytes':
+      return { json: 'bytes', write: bytes }
+    case 'decimal':
+      return {
+        json: { type: 'bytes', logicalType: 'decimal', precision: leaf.precision, scale: leaf.scale },
+        write: bytes
+      }
+    case 'date':
+      return { json: { type: 'int', logicalType: 'date' }, write: integer }
+    case 'time':
+      return {
+        json: { type: leaf.unit === 'millis' ? 'int' : 'long', logicalType: `time-${leaf.unit}` },
+        write: integer
+      }
+    case 'timestamp':
+      return {
+        json: { type: 'long', logicalType: `${leaf.isUtc ? '' : 'local-'}timestamp-${leaf.unit}` },
+        write: integer
+      }
+  }
+}

@@ -1,0 +1,62 @@
+import { createHash } from 'node:crypto'
+import { crc32, deflateRawSync } from 'node:zlib'
+import { AvroWriter } from '@gregor/schemas'
+import { snappyCompress } from 'hyparquet-writer/src/snappy.js'
+import { avroTypeOf } from './avro-types.ts'
+import type { Compression, FileFormat } from './format.ts'
+import { tableOf, typedRow } from './table.ts'
+
+const BLOCK_BYTES = 256 * 1024
+
+const codecs: Readonly<Record<Compression, { name: string; compress: (block: Uint8Array) => Uint8Array }>> = {
+  none: { name: 'null', compress: (block) => block },
+  gzip: { name: 'deflate', compress: (block) => deflateRawSync(block) },
+  snappy: {
+    name: 'snappy',
+    compress(block) {
+      const checksum = Buffer.alloc(4)
+      checksum.writeUInt32BE(crc32(block))
+      return Buffer.concat([snappyCompress(block), checksum])
+    }
+  }
+}
+
+/** Writes an object container file, as the Avro specification defines it. */
+export const avroFormat = (compression: Compression): FileFormat => ({
+  prepare: typedRow,
+  async *encode(rows) {
+    const { schema, chunks } = await tableOf(rows)
+    const { json, write } = avroTypeOf({ ...schema, optional: false })
+    const codec = codecs[compression]
+    const schemaText = JSON.stringify(json)
+    // The marker is usually random. This one gives the same file when the same rows are encoded again.
+    const marker = createHash('sha256').update(schemaText).digest().subarray(0, 16)
+
+    const header = new AvroWriter()
+    header.fixed(Buffer.from('Obj\u0001'))
+    header.long(2)
+    for (const text of ['avro.schema', schemaText, 'avro.codec', codec.name]) header.bytes(Buffer.from(text))
+    header.long(0)
+    header.fixed(marker)
+    yield header.finish()
+
+    const data = new AvroWriter()
+    let count = 0
+    const takeBlock = (): Uint8Array => {
+      const block = new AvroWriter()
+      block.long(count)
+      block.bytes(codec.compress(data.finish()))
+      block.fixed(marker)
+      data.length = count = 0
+      return block.finish()
+    }
+    for await (const chunk of chunks) {
+      for (const row of chunk) {
+        write(data, row)
+        count++
+        if (data.length >= BLOCK_BYTES) yield takeBlock()
+      }
+    }
+    if (count > 0) yield takeBlock()
+  }
+})

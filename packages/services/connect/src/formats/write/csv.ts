@@ -1,0 +1,45 @@
+import { spreadsheetText } from '@gregor/base/format'
+import { stringify } from 'csv-stringify/sync'
+import type { Schema, Value } from '../../kit/index.ts'
+import { logicalText, plainJson } from '../../values/index.ts'
+import type { FileFormat } from './format.ts'
+import { textOf } from './leaves.ts'
+import { tableOf, tableRow } from './table.ts'
+
+interface CsvSettings {
+  readonly delimiter: string
+  readonly isForSpreadsheets: boolean
+}
+
+/** Writes RFC 4180 with a header. A null is an empty cell, and an empty string is a pair of quotes. */
+export function csvFormat({ delimiter, isForSpreadsheets }: CsvSettings): FileFormat {
+  const protect = isForSpreadsheets ? spreadsheetText : (text: string) => text
+  const lines = (rows: (string | null)[][]): string =>
+    stringify(rows, { delimiter, record_delimiter: '\r\n', quoted_match: /^$|[\r\n]/ })
+  const cellOf = (schema: Schema): ((value: Value) => string) => {
+    const text = textOf(schema)
+    // A spreadsheet may convert numbers, booleans and times, which is what their types ask for.
+    const isText = (schema.type === 'string' || schema.type === 'bytes') && logicalText(schema) === undefined
+    return isText ? (value) => protect(text(value)) : text
+  }
+  return {
+    prepare(row) {
+      // Printing throws for a malformed logical value.
+      if (row.schema !== null) plainJson(row.schema, row.value)
+      return tableRow(row)
+    },
+    async *encode(rows) {
+      const { schema, chunks } = await tableOf(rows)
+      const cells = schema.fields.map((field) => cellOf(field.schema))
+      // Readers skip an empty line, so the null of a single column is written like an empty string.
+      const absent = cells.length === 1 ? '' : null
+      // Excel reads UTF-8 only after a byte order mark.
+      yield Buffer.from((isForSpreadsheets ? '\ufeff' : '') + lines([schema.fields.map(({ name }) => protect(name))]))
+      for await (const chunk of chunks) {
+        yield Buffer.from(
+          lines(chunk.map((row) => cells.map((cell, at) => (row[at] === null ? absent : cell(row[at]!)))))
+        )
+      }
+    }
+  }
+}

@@ -1,0 +1,34 @@
+import type { Schema, Value } from '../../kit/index.ts'
+
+export interface Row {
+  readonly schema: Schema | null
+  readonly value: Value
+}
+
+/** The rows of one file. They may not fit in memory, so a format reads them in chunks, and more than once if needed. */
+export interface Rows {
+  /** The distinct schemas of the rows, in the order of their first use. */
+  readonly schemas: readonly (Schema | null)[]
+  chunks(): AsyncIterable<readonly Row[]>
+}
+
+export interface FileFormat {
+  /**
+   * Returns what `encode` needs of a record's value. It throws a RecordError for every value that `encode` would fail
+   * on, because a bad record can no longer be set aside once it is part of a file.
+   */
+  prepare(row: Row): Row
+  /** Equal rows give equal bytes. */
+  encode(rows: Rows): AsyncIterable<Uint8Array>
+}
+
+export type Compression = 'none' | 'gzip' | 'snappy'
+
+/** Plain data, so that it can be stored with the name of a file that is not written yet. */
+export type FormatSettings = { readonly compression: Compression } & (
+  | { readonly name: 'avro' | 'parquet' }
+  | { readonly name: 'bytes'; readonly separator: string }
+  | { readonly name: 'csv'; readonly delimiter: string; readonly isForSpreadsheets: boolean }
+  /** `logicalTypes` says which logical types are written in readable form instead of their physical form. */
+  | { readonly name: 'json'; readonly logicalTypes: 'all' | 'decimals' | 'none' }
+)

@@ -1,0 +1,125 @@
+import { compareDecimals, JsonNumber, parseDecimal, scaledInteger } from '@gregor/schemas'
+import type { Schema, Value } from '../../kit/index.ts'
+import { unscaledBytes } from '../../values/index.ts'
+import { decimalOf, decimalSchema, PRECISION_MAX, textOf } from './leaves.ts'
+import { isGroup, orNull } from './merge-schemas.ts'
+
+/** An object that exceeds a limit probably has data in its keys. It is stored as JSON text. */
+const ROOT_FIELDS_MAX = 1000
+const NESTED_FIELDS_MAX = 200
+const ALL_FIELDS_MAX = 5000
+const DEPTH_MAX = 16
+
+type Kind = 'null' | 'boolean' | 'number' | 'string' | 'bytes' | 'array' | 'object'
+
+/** Finds a schema that holds all of the values without a schema that it has seen, with every field and every digit. */
+export class Inference {
+  readonly #depth: number
+  readonly #budget: { fields: number }
+  #kind: Kind = 'null'
+  #fields: Map<string, Inference> | undefined
+  #items: Inference | undefined
+  #isInt64 = true
+  #isDouble = true
+  #wholeDigits = 0
+  #scale = 0
+
+  constructor(depth = 0, budget = { fields: ALL_FIELDS_MAX }) {
+    this.#depth = depth
+    this.#budget = budget
+  }
+
+  add(value: Value): void {
+    if (value === null || this.#kind === 'string') return
+    const kind = kindOf(value)
+    const isTooDeep = this.#depth >= DEPTH_MAX && (kind === 'array' || kind === 'object')
+    if (isTooDeep || (this.#kind !== 'null' && this.#kind !== kind)) return this.#useText()
+    this.#kind = kind
+    if (kind === 'number') this.#addNumber(numberText(value))
+    else if (kind === 'object') this.#addObject(value as ReadonlyMap<Value, Value>)
+    else if (kind === 'array') {
+      this.#items ??= new Inference(this.#depth + 1, this.#budget)
+      for (const item of value as readonly Value[]) this.#items.add(item)
+    }
+  }
+
+  get schema(): Schema {
+    const optional = true
+    if (this.#items !== undefined) return { type: 'array', optional, items: this.#items.schema }
+    if (this.#fields !== undefined) {
+      return { type: 'struct', optional, fields: [...this.#fields].map(([name, { schema }]) => ({ name, schema })) }
+    }
+    if (this.#kind === 'boolean' || this.#kind === 'bytes') return { type: this.#kind, optional }
+    if (this.#kind !== 'number') return { type: 'string', optional }
+    if (this.#isInt64 || this.#isDouble) return { type: this.#isInt64 ? 'int64' : 'float64', optional }
+    if (this.#wholeDigits + this.#scale > PRECISION_MAX) return { type: 'string', optional }
+    return decimalSchema({ precision: PRECISION_MAX, scale: this.#scale }, optional)
+  }
+
+  #useText(): void {
+    this.#kind = 'string'
+    this.#fields = this.#items = undefined
+  }
+
+  #addObject(object: ReadonlyMap<Value, Value>): void {
+    for (const [key, value] of object) {
+      if (typeof key !== 'string') return this.#useText()
+      this.#fields ??= new Map()
+      let field = this.#fields.get(key)
+      if (field === undefined) {
+        const isFull =
+          this.#depth === 0
+            ? this.#fields.size >= ROOT_FIELDS_MAX
+            : this.#fields.size >= NESTED_FIELDS_MAX || this.#budget.fields-- <= 0
+        if (isFull) return this.#useText()
+        this.#fields.set(key, (field = new Inference(this.#depth + 1, this.#budget)))
+      }
+      field.add(value)
+    }
+  }
+
+  #addNumber(text: string): void {
+    if (/^-?\d{1,15}$/.test(text)) {
+      this.#wholeDigits = Math.max(this.#wholeDigits, text.length)
+      return
+    }
+    const exact = parseDecimal(text)
+    if (exact === undefined) return this.#useText()
+    this.#wholeDigits = Math.max(this.#wholeDigits, exact.digits.length + exact.exponent)
+    this.#scale = Math.max(this.#scale, -exact.exponent)
+    this.#isInt64 &&= /^-?\d{1,19}$/.test(text) && BigInt.asIntN(64, BigInt(text)) === BigInt(text)
+    if (!this.#isDouble) return
+    const rounded = parseDecimal(String(Number(text)))
+    this.#isDouble = rounded !== undefined && compareDecimals(exact, rounded) === 0
+  }
+}
+
+function kindOf(value: NonNullable<Value>): Kind {
+  if (typeof value === 'string') return 'string'
+  if (typeof value === 'boolean') return 'boolean'
+  if (typeof value !== 'object' || value instanceof JsonNumber) return 'number'
+  if (value instanceof Uint8Array) return 'bytes'
+  return Array.isArray(value) ? 'array' : 'object'
+}
+
+const numberText = (value: Value): string => (value instanceof JsonNumber ? value.text : (value as number).toString())
+
+/** Converts values without a schema to `to`, which was inferred from them and may have been merged with others. */
+export function fromSchemaless(to: Schema): (value: Value) => Value {
+  if (isGroup(to)) {
+    const fields = to.fields.map(({ name, schema }) => ({ name, convert: fromSchemaless(schema) }))
+    return orNull((value) => fields.map(({ name, convert }) => convert((value as Map<Value, Value>).get(name) ?? null)))
+  }
+  if (to.type === 'array') {
+    const item = fromSchemaless(to.items)
+    return orNull((value) => (value as Value[]).map(item))
+  }
+  const decimal = decimalOf(to)
+  if (decimal !== undefined) {
+    const { precision, scale } = decimal
+    return orNull((value) => unscaledBytes(scaledInteger(parseDecimal(numberText(value))!, scale, precision)!))
+  }
+  if (to.type === 'int64') return orNull((value) => BigInt(numberText(value)))
+  if (to.type === 'float64') return orNull((value) => Number(numberText(value)))
+  return to.type === 'string' ? orNull(textOf(null)) : (value) => value
+}

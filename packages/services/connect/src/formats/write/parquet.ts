@@ -1,0 +1,134 @@
+import { gzipSync } from 'node:zlib'
+import { ByteWriter, ParquetWriter, type SchemaElement } from 'hyparquet-writer'
+import type { Schema, Value } from '../../kit/index.ts'
+import type { Compression, FileFormat } from './format.ts'
+import { type Leaf, leafOf } from './leaves.ts'
+import { isGroup } from './merge-schemas.ts'
+import { sizeOf, tableOf, typedRow } from './table.ts'
+
+/** A row group is built in memory, where it takes many times its size. */
+const GROUP_BYTES = 3 * 1024 * 1024
+/** The library keeps several arrays with an entry for each value of a column, even if the value is null. */
+const CELL_BYTES = 8
+
+const codecs = { none: 'UNCOMPRESSED', gzip: 'GZIP', snappy: 'SNAPPY' } as const
+const units = { millis: 'MILLIS', micros: 'MICROS', nanos: 'NANOS' } as const
+
+export const parquetFormat = (compression: Compression): FileFormat => ({
+  prepare: typedRow,
+  async *encode(rows) {
+    const { schema, chunks } = await tableOf(rows)
+    const columns = schema.fields.map((field) => ({ name: field.name, ...columnOf(field.name, field.schema) }))
+    const output = new ByteWriter()
+    const writer = new ParquetWriter({
+      writer: output,
+      schema: [{ name: 'record', num_children: columns.length }, ...columns.flatMap(({ elements }) => elements)],
+      codec: codecs[compression],
+      compressors: { GZIP: (bytes) => gzipSync(bytes) }
+    })
+    const take = (): Uint8Array => {
+      const bytes = output.getBytes().slice()
+      output.index = 0
+      return bytes
+    }
+    let group: (readonly Value[])[] = []
+    let groupBytes = 0
+    const writeGroup = (): Uint8Array => {
+      const columnData = columns.map(({ name, convert }, at) => ({ name, data: group.map((row) => convert(row[at]!)) }))
+      // The writer is synchronous because its output is in memory.
+      void writer.write({ columnData, rowGroupSize: group.length })
+      group = []
+      groupBytes = 0
+      return take()
+    }
+    for await (const chunk of chunks) {
+      for (const row of chunk) {
+        group.push(row)
+        groupBytes += sizeOf(row) + row.length * CELL_BYTES
+        if (groupBytes >= GROUP_BYTES) yield writeGroup()
+      }
+    }
+    if (group.length > 0) yield writeGroup()
+    void writer.finish()
+    yield take()
+  }
+})
+
+interface Column {
+  /** The column and its descendants, in depth-first order. */
+  readonly elements: SchemaElement[]
+  readonly convert: (value: Value) => unknown
+}
+
+function columnOf(name: string, schema: Schema, optional = schema.optional): Column {
+  const { elements, convert } = presentColumnOf({ name, repetition_type: optional ? 'OPTIONAL' : 'REQUIRED' }, schema)
+  return { elements, convert: (value) => (value === null ? null : convert(value)) }
+}
+
+function presentColumnOf(head: SchemaElement, schema: Schema): Column {
+  if (isGroup(schema)) {
+    const fields = schema.fields.map((field) => ({ name: field.name, ...columnOf(field.name, field.schema) }))
+    return {
+      elements: [{ ...head, num_children: fields.length }, ...fields.flatMap(({ elements }) => elements)],
+      convert: (value) => Object.fromEntries(fields.map((it, at) => [it.name, it.convert((value as Value[])[at]!)]))
+    }
+  }
+  if (schema.type === 'array') {
+    const item = columnOf('element', schema.items)
+    const list: SchemaElement = { name: 'list', repetition_type: 'REPEATED', num_children: 1 }
+    return {
+      elements: [{ ...head, converted_type: 'LIST', num_children: 1 }, list, ...item.elements],
+      convert: (value) => (value as Value[]).map(item.convert)
+    }
+  }
+  if (schema.type === 'map') {
+    const [key, item] = [columnOf('key', schema.keys, false), columnOf('value', schema.values)]
+    const pairs: SchemaElement = { name: 'key_value', repetition_type: 'REPEATED', num_children: 2 }
+    return {
+      elements: [{ ...head, converted_type: 'MAP', num_children: 1 }, pairs, ...key.elements, ...item.elements],
+      convert: (value) =>
+        [...(value as Map<Value, Value>)].map(([k, v]) => ({ key: key.convert(k), value: item.convert(v) }))
+    }
+  }
+  const leaf = leafOf(schema)!
+  const element = { ...head, ...typeOf(leaf) }
+  const plain = element.type === 'INT64' ? (value: Value) => BigInt(value as number) : (value: Value) => value
+  return {
+    elements: [element],
+    convert: leaf.convert ?? (leaf.type === 'float32' ? (it) => Math.fround(it as number) : plain)
+  }
+}
+
+function typeOf(leaf: Leaf): Omit<SchemaElement, 'name'> {
+  switch (leaf.type) {
+    case 'boolean':
+      return { type: 'BOOLEAN' }
+    case 'int8':
+    case 'int16':
+    case 'int32':
+      return { type: 'INT32' }
+    case 'int64':
+      return { type: 'INT64' }
+    case 'float32':
+      return { type: 'FLOAT' }
+    case 'float64':
+      return { type: 'DOUBLE' }
+    case 'string':
+      return { type: 'BYTE_ARRAY', converted_type: 'UTF8' }
+    case 'bytes':
+      return { type: 'BYTE_ARRAY' }
+    case 'date':
+      return { type: 'INT32', converted_type: 'DATE' }
+    case 'decimal': {
+      const storage =
+        leaf.precision <= 18 ? { type: 'INT64' as const } : { type: 'FIXED_LEN_BYTE_ARRAY' as const, type_length: 16 }
+      return { ...storage, converted_type: 'DECIMAL', precision: leaf.precision, scale: leaf.scale }
+    }
+    case 'time': {
+      const logical = { type: 'TIME', isAdjustedToUTC: false, unit: units[leaf.unit] } as const
+      return { type: leaf.unit === 'millis' ? 'INT32' : 'INT64', logical_type: logical }
+    }
+    case 'timestamp':
+      return { type: 'INT64', logical_type: { type: 'TIMESTAMP', isAdjustedToUTC: leaf.isUtc, unit: units[leaf.unit] } }
+  }
+}
