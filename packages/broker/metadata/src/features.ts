@@ -60,9 +60,15 @@ export const features: readonly Feature[] = [
   {
     name: 'gregor.version',
     minLevel: 1,
-    maxLevel: 5,
+    maxLevel: 6,
     firstLevel: 1,
-    adds: { 2: 'move partitions', 3: 'keep records in a bucket', 4: 'link clusters and span sites', 5: 'run jobs' }
+    adds: {
+      2: 'move partitions',
+      3: 'keep records in a bucket',
+      4: 'link clusters and span sites',
+      5: 'run jobs',
+      6: 'run connectors'
+    }
   },
   /** Consumer groups, KIP-848. */
   { name: 'group.version', minLevel: 0, maxLevel: 1, firstLevel: 1, fixed: true },

@@ -10,6 +10,17 @@ export const JOB_RESOURCE_PREFIX = '__job.'
 /** The level of `gregor.version` from which brokers run jobs and protect their resources. */
 export const JOBS_LEVEL = 5
 
+/** The level of `gregor.version` from which brokers run connectors and hide their secrets. */
+export const CONNECTORS_LEVEL = 6
+
+const CONNECTOR_SUFFIX = '.connector'
+
+/** A connector's state topic has no job id in its name, because a source's offsets outlive the connector. */
+export const connectorTopicOf = (name: string): string => JOB_RESOURCE_PREFIX + name + CONNECTOR_SUFFIX
+
+export const isConnectorTopic = (name: string): boolean =>
+  name.startsWith(JOB_RESOURCE_PREFIX) && name.endsWith(CONNECTOR_SUFFIX)
+
 export const isJobResource = (name: string): boolean => name === jobsTopic || name.startsWith(JOB_RESOURCE_PREFIX)
 
 /** Returns the name of the job to which a state topic or a group belongs. Their names end with the job's id. */

@@ -1,19 +1,21 @@
 import type { JobStatus } from '@gregor/admin/jobs'
 import { asError, groupBy } from '@gregor/base'
 import type { HttpNode } from '@gregor/http'
-import { groupIdOf, stateTopicOf } from './core/names.ts'
+import { brokerOf, groupIdOf, stateTopicOf } from './core/names.ts'
 import type { LocalStatus } from './core/task-state.ts'
 import type { StoredJob } from './job.ts'
 import { askPeer } from './peers.ts'
 import { storeOf } from './store/job-store.ts'
 
 const TIMEOUT_MS = 3000
+/** The fields that a broker of the previous version does not report. */
+const earlierVersion = { tasks: [] }
 
 /** Asks each job's broker. The state of a job is `unknown` if that broker does not confirm it. */
 export async function collectStatuses(node: HttpNode, jobs: readonly StoredJob[]): Promise<JobStatus[]> {
   const { leaders } = storeOf(node)
   const ofBrokers = Array.from(
-    groupBy(jobs, ({ partition }) => leaders[partition] ?? -1),
+    groupBy(jobs, (job) => brokerOf(job, leaders)),
     async ([broker, own]) => {
       let problem = `broker ${broker} has not taken over the job yet`
       const local = await askPeer(node, { broker, timeoutMs: TIMEOUT_MS }, 'statuses', {
@@ -22,7 +24,9 @@ export async function collectStatuses(node: HttpNode, jobs: readonly StoredJob[]
         problem = asError(error).message.replace(/\.$/, '')
         return []
       })
-      return own.map((job, index) => statusOf(job, broker, local[index] ?? unknown(problem)))
+      return own.map((job, index) =>
+        statusOf(job, broker, local[index] ? { ...earlierVersion, ...local[index] } : unknown(problem))
+      )
     }
   )
   return (await Promise.all(ofBrokers)).flat().sort((a, b) => (a.name < b.name ? -1 : 1))
@@ -34,12 +38,13 @@ const unknown = (problem: string): LocalStatus => ({
   error: `The state cannot be checked: ${problem}.`,
   lag: null,
   memoryBytes: null,
-  details: {}
+  details: {},
+  tasks: []
 })
 
 function statusOf(job: StoredJob, broker: number, { state, ...local }: LocalStatus): JobStatus {
   const { name, kind, owner } = job
   const resources = { groupId: groupIdOf(job), stateTopic: stateTopicOf(job) }
-  const config = job.config as JobStatus['config']
+  const config = job.connector ?? (job.config as JobStatus['config'])
   return { name, kind, owner, state, broker: broker < 0 ? null : broker, ...local, ...resources, config }
 }

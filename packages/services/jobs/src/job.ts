@@ -8,9 +8,17 @@ export interface JobDefinition<Config = unknown> {
   readonly kind: string
   /** The principal whose permissions and quotas apply to the job's requests. */
   readonly owner: string
-  readonly target: 'running' | 'paused'
+  /** A stopped job is like a paused one. Only the offsets of a stopped connector can be changed (KIP-875). */
+  readonly target: 'running' | 'paused' | 'stopped'
   readonly taskCount: number
   readonly config: Config
+  /**
+   * Set for a connector. Its offsets outlive it, as in Kafka Connect, and even its owner needs Alter on the cluster to
+   * change it. Its status shows this field instead of the config, which contains secrets.
+   */
+  readonly connector?: { readonly type: 'source' | 'sink'; readonly class: string } | undefined
+  /** If set, only this broker runs the job, which then does not fail over. */
+  readonly broker?: number | undefined
 }
 
 /** A job with the fields that only the runner uses. */

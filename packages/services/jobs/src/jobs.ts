@@ -6,7 +6,7 @@ import { hasJobs, jobsTopic } from '@gregor/metadata'
 import { collectStatuses } from './collect-statuses.ts'
 import { type Change, checkRoom } from './core/changes.ts'
 import { coordinatorTopicProblem } from './core/coordinator-topics.ts'
-import { jobNameProblem } from './core/names.ts'
+import { brokerOf, jobNameProblem } from './core/names.ts'
 import type { JobDefinition, StoredJob } from './job.ts'
 import { askPeer } from './peers.ts'
 import { type JobStore, storeOf } from './store/job-store.ts'
@@ -15,7 +15,10 @@ import { JobResources } from './store/resources.ts'
 const CONFIG_BYTES_MAX = 512 * 1024
 const CALL_TIMEOUT_MS = 8000
 
-type Program = Pick<JobDefinition, 'config'> & { readonly taskCount?: number }
+const targetOperations = { running: 'ResumeJob', paused: 'PauseJob', stopped: 'StopJob' } as const
+
+type Program = Pick<JobDefinition, 'config' | 'connector' | 'broker'> &
+  Partial<Pick<JobDefinition, 'taskCount' | 'target'>>
 
 /** Reads and changes jobs from any broker. Its methods check the caller's permissions, and throw an HttpError. */
 export class Jobs {
@@ -35,9 +38,17 @@ export class Jobs {
     return job !== undefined && maySee(caller, job) ? job : undefined
   }
 
+  /** Returns the jobs that the caller may see. Do not show their configs, because a connector's contains secrets. */
+  async definitions(caller: Caller): Promise<StoredJob[]> {
+    return [...(await this.#current()).values()].filter((job) => maySee(caller, job))
+  }
+
+  statuses(jobs: readonly StoredJob[]): Promise<JobStatus[]> {
+    return collectStatuses(this.#node, jobs)
+  }
+
   async list(caller: Caller): Promise<JobStatus[]> {
-    const visible = [...(await this.#current()).values()].filter((job) => maySee(caller, job))
-    return collectStatuses(this.#node, visible)
+    return this.statuses(await this.definitions(caller))
   }
 
   async describe(caller: Caller, name: string): Promise<JobStatus> {
@@ -62,7 +73,10 @@ export class Jobs {
   async create(caller: Caller, job: Program & Pick<JobDefinition, 'name' | 'kind'>): Promise<StoredJob> {
     const { name, kind } = job
     const next = { name, kind, id: this.#newId(), ...this.#programOf(caller, job) }
+    if (job.connector !== undefined) caller.require(permissions.cluster.alter)
     await this.checkCreate(name)
+    // The controller creates this topic only if all brokers can run connectors.
+    if (job.connector !== undefined) await this.#resources.createStateTopic(next)
     return this.#change(caller, 'CreateJob', null, next)
   }
 
@@ -82,18 +96,27 @@ export class Jobs {
     return stored
   }
 
+  /** Gives a stopped connector a new id, so that the positions that a sink has stored elsewhere no longer apply. */
+  async renew(caller: Caller, previous: StoredJob): Promise<void> {
+    requireChange(caller, previous)
+    const next = { ...previous, id: this.#newId(), ...this.#programOf(caller, previous) }
+    await this.#change(caller, 'AlterOffsets', previous, next)
+    await this.#resources.remove(previous)
+  }
+
   /** After pausing, the job's process has exited and its transactional ids are fenced. */
   async setTarget(caller: Caller, name: string, target: JobDefinition['target']): Promise<StoredJob> {
     const job = await this.#find(caller, name)
     requireChange(caller, job)
     if (job.target === target) return this.#settle(job)
-    return this.#change(caller, target === 'paused' ? 'PauseJob' : 'ResumeJob', job, { ...job, target })
+    return this.#change(caller, targetOperations[target], job, { ...job, target })
   }
 
   async restart(caller: Caller, name: string): Promise<void> {
     const job = await this.#find(caller, name)
     requireChange(caller, job)
-    if (job.target === 'paused') throw new HttpError(409, `Job ${name} is paused. Run: gregor jobs resume ${name}`)
+    if (job.target !== 'running')
+      throw new HttpError(409, `Job ${name} is ${job.target}. Run: gregor jobs resume ${name}`)
     await this.#change(caller, 'RestartJob', job, job)
   }
 
@@ -111,11 +134,12 @@ export class Jobs {
     throw new HttpError(404, `Job ${name} does not exist${hidden}. List the jobs with: gregor jobs list`)
   }
 
-  #programOf({ principal, address }: Caller, { config, taskCount = 1 }: Program) {
+  #programOf({ principal, address }: Caller, program: Program) {
+    const { config, taskCount = 1, target = 'running', connector, broker } = program
     if (Buffer.byteLength(JSON.stringify(config)) > CONFIG_BYTES_MAX) {
       throw new HttpError(413, `A job's definition can have at most ${CONFIG_BYTES_MAX / 1024} KiB. Make it shorter.`)
     }
-    return { owner: principal, ownerAddress: address, target: 'running', taskCount, config } as const
+    return { owner: principal, ownerAddress: address, target, taskCount, config, connector, broker }
   }
 
   async #change(
@@ -132,13 +156,18 @@ export class Jobs {
   }
 
   #commit(change: Change): Promise<StoredJob | null> {
-    return this.#retry(() => askPeer(this.#node, this.#leaderOf(0), 'commit', change))
+    return this.#retry(() => askPeer(this.#node, this.#peer(this.#store.leaders[0]), 'commit', change))
   }
 
   async #settle(job: StoredJob): Promise<StoredJob> {
-    const { name, partition } = job
+    const { name } = job
+    // A job that is pinned to a broker that is down must still be changeable. That broker reads the change when it starts.
+    if (job.broker !== undefined && this.#node.metadata.image.brokers.get(job.broker)?.fenced !== false) {
+      if (job.target !== 'running') await this.#resources.fence(job)
+      return job
+    }
     const revision = await this.#retry(
-      () => askPeer(this.#node, this.#leaderOf(partition), 'settle', { name }),
+      () => askPeer(this.#node, this.#peer(brokerOf(job, this.#store.leaders)), 'settle', { name }),
       `The change to job ${name} is stored, but its broker has not confirmed it`
     )
     if (revision === job.revision) return job
@@ -156,8 +185,8 @@ export class Jobs {
     return (await this.#retry(() => this.#store.current())).jobs
   }
 
-  #leaderOf(partition: number) {
-    return { broker: this.#store.leaders[partition], timeoutMs: CALL_TIMEOUT_MS }
+  #peer(broker: number | undefined) {
+    return { broker, timeoutMs: CALL_TIMEOUT_MS }
   }
 
   #newId(): string {
@@ -183,6 +212,6 @@ const maySee = (caller: Caller, { owner }: StoredJob): boolean =>
   caller.principal === owner || caller.may(permissions.cluster.describe)
 
 /** Fails with 403 unless the caller may change the job. */
-export function requireChange(caller: Caller, { owner }: Pick<StoredJob, 'owner'>): void {
-  if (caller.principal !== owner) caller.require(permissions.cluster.alter)
+export function requireChange(caller: Caller, { owner, connector }: Pick<StoredJob, 'owner' | 'connector'>): void {
+  if (caller.principal !== owner || connector !== undefined) caller.require(permissions.cluster.alter)
 }

@@ -3,7 +3,7 @@ import type { Reject } from './config-file.ts'
 import { listenerTlsValues } from './listener-security.ts'
 import type { ClientListenerAddress } from './listeners.ts'
 
-const portKeys = ['schema.registry.port', 'rest.port'] as const
+const portKeys = ['schema.registry.port', 'rest.port', 'connect.port'] as const
 
 export function clientPortsOf(values: BrokerConfigValues): ReadonlyMap<number, string> {
   return new Map(portKeys.filter((key) => values[key] > 0).map((key) => [values[key], key]))
@@ -22,6 +22,10 @@ export function readHttpListeners(
   for (const key of portKeys) {
     if (values[key] === 0) reject(key, 'must be a port number, or -1 to disable it')
     else if (values[key] > 0 && !values['http.enable']) reject(key, 'needs http.enable=true')
+  }
+  const others = [values['admin.port'], values['schema.registry.port'], values['rest.port']]
+  if (values['connect.port'] > 0 && others.includes(values['connect.port'])) {
+    reject('connect.port', 'must differ from the other HTTP ports, because it serves other paths')
   }
   const names = values['http.listener.names']
   if (names.length === 0 || listeners.length === 0) {

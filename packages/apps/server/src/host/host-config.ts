@@ -132,7 +132,7 @@ export function changeProblem(now: Omit<HostConfig, 'warnings'>, next: HostConfi
   const adminOf = ({ file: { admin } }: Omit<HostConfig, 'warnings'>): string => (admin ? addressText(admin) : 'none')
   if (adminOf(now) !== adminOf(next)) return 'the admin port changes'
   const [before, after] = [now, next].map(({ file }) => [...clientPortsOf(file.values).keys()].join())
-  if (before !== after) return 'schema.registry.port or rest.port changes'
+  if (before !== after) return 'schema.registry.port, rest.port or connect.port changes'
   const pairs = next.processes.map(({ config }, index) => ({ config, before: now.processes[index]?.config }))
   if (pairs.some(({ config, before }) => before !== undefined && before.nodeId !== config.nodeId)) {
     return 'the process ids change'

@@ -27,6 +27,7 @@ export function createAdminServer(options: {
     const node = options.node()
     if (node === undefined)
       return errorResponse(503, 'This broker is opening its logs. Try again, or use another broker.')
+    if (exchange.request.socket.localPort === values['connect.port']) moveBelowConnect(exchange)
     return node.serveHttp(exchange).catch((error: unknown) => errorResponse(503, asError(error).message))
   }
   return new AdminHttp({
@@ -36,6 +37,11 @@ export function createAdminServer(options: {
     connectionsMax: httpConnectionsMax(openFilesLimit()),
     kafkaAddresses: advertised.map(endpointText)
   })
+}
+
+/** `connect.port` serves Kafka Connect's API at its root. It also accepts the full paths of a Location header. */
+function moveBelowConnect({ request }: NodeExchange): void {
+  if (!request.url!.startsWith('/connect/')) request.url = `/connect/${request.url!.replace(/^\/+/, '')}`
 }
 
 /** HTTPS uses the certificate of the first TLS listener in `httpListeners`. */

@@ -1,8 +1,10 @@
 import { err, ok, type Result } from '@gregor/base'
 import {
+  CONNECTORS_LEVEL,
   finalizedLevel,
   gregorVersion,
   hasJobs,
+  isConnectorTopic,
   isJobResource,
   JOBS_LEVEL,
   jobsTopic,
@@ -23,19 +25,27 @@ export function jobsOfTopic(
   if (configs.get('gregor.protected') !== 'true' || configs.get('cleanup.policy') !== 'compact') {
     return reject(ErrorCode.INVALID_TOPIC_EXCEPTION, `The topic name ${name} is reserved for jobs. Choose another name`)
   }
-  const problem = whyJobsLevelIsFixed(state, JOBS_LEVEL)
+  const problem = whyJobsTopicIsForeign(state)
   if (problem !== undefined) return reject(ErrorCode.UNSUPPORTED_VERSION, problem)
-  const raised = raiseFeature(state, gregorVersion, JOBS_LEVEL)
+  const raised = raiseFeature(state, gregorVersion, isConnectorTopic(name) ? CONNECTORS_LEVEL : JOBS_LEVEL)
   return 'code' in raised ? err(raised) : ok(raised)
 }
 
-/** Returns the reason why `gregor.version` cannot be set to `level` because of the jobs topic, if there is one. */
-export function whyJobsLevelIsFixed({ image }: ControllerState, level: number): string | undefined {
-  if (level < JOBS_LEVEL) {
-    return hasJobs(image)
-      ? `That version cannot run jobs. Delete all jobs, and then the topic ${jobsTopic}, which requires gregor.protected=false.`
-      : undefined
+/** Returns the reason why `gregor.version` cannot be set to `level` because of jobs, if there is one. */
+export function whyJobsLevelIsFixed(state: ControllerState, level: number): string | undefined {
+  const { image } = state
+  const kept =
+    level < CONNECTORS_LEVEL ? [...image.topics.values()].find(({ name }) => isConnectorTopic(name)) : undefined
+  if (kept !== undefined) {
+    return `That version cannot run connectors. Delete all connectors, and then the topics that are left, such as ${kept.name}, which requires gregor.protected=false.`
   }
+  if (level >= JOBS_LEVEL) return whyJobsTopicIsForeign(state)
+  return hasJobs(image)
+    ? `That version cannot run jobs. Delete all jobs, and then the topic ${jobsTopic}, which requires gregor.protected=false.`
+    : undefined
+}
+
+function whyJobsTopicIsForeign({ image }: ControllerState): string | undefined {
   return finalizedLevel(image, gregorVersion) < JOBS_LEVEL && image.topicByName(jobsTopic) !== undefined
     ? `The topic ${jobsTopic} was not created by the job runner, which needs that name. Delete the topic first.`
     : undefined

@@ -1,5 +1,5 @@
 import { type BrokerConfigValues, ConfigResourceType, defaultTopicConfig } from '@gregor/config'
-import { brokerPrincipal, forwardingOf, superUsersOf, type TopicImage } from '@gregor/metadata'
+import { brokerPrincipal, isJobResource, forwardingOf, superUsersOf, type TopicImage } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import type { MetadataSource, SchemaRule } from '../ports.ts'
 import type { RequestContext } from '../requests/request-context.ts'
@@ -33,7 +33,8 @@ export class TopicGuards {
     let guard = this.#known.get(topic)
     if (guard === undefined) this.#known.set(topic, (guard = this.#read(topic)))
     if (guard === unguarded || principal === brokerPrincipal) return unguarded
-    const isExempt = this.#superUsers.has(principal) || jobResources?.includes(topic.name) === true
+    const isExempt =
+      this.#superUsers.has(principal) || (jobResources?.includes(topic.name) === true && isJobResource(topic.name))
     return isExempt ? { ...guard, isProtected: false } : guard
   }
 

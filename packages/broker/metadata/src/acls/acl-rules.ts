@@ -116,6 +116,10 @@ export class AclRules {
       const allowed = actor.jobResources?.includes(resourceName) === true && jobOperations.has(action.operation)
       if (allowed || !describing.has(action.operation)) return { allowed, rule: 'reserved for jobs' }
     }
+    // A sink's group has the name that Kafka Connect gives it, which is not reserved.
+    const isOwnGroup =
+      action.resourceType === AclResourceType.group && actor.jobResources?.includes(resourceName) === true
+    if (isOwnGroup && jobOperations.has(action.operation)) return { allowed: true, rule: 'reserved for jobs' }
     let isCovered = false
     let allow: Rule | undefined
     for (const rules of this.#types.get(action.resourceType)?.covering(resourceName) ?? []) {

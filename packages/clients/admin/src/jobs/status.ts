@@ -1,11 +1,13 @@
 import * as s from '../schema.ts'
 
+const details = s.record(s.nullable(s.union([s.string(), s.number()])), 'Figures that depend on the kind.')
+
 export const jobStatus = s.object({
   name: s.string(),
   kind: s.string('The program that runs the job, such as `sql`.'),
   owner: s.string('The principal whose permissions and quotas apply to the job.'),
   state: s.oneOf(
-    ['starting', 'restoring', 'running', 'failed', 'stopping', 'paused', 'unknown'],
+    ['starting', 'restoring', 'running', 'failed', 'stopping', 'paused', 'stopped', 'unknown'],
     'A failed job is started again after a pause. The state is `unknown` if the broker or the process did not respond.'
   ),
   broker: s.nullable(s.integer('The broker that runs the job. Null if there is none at present.')),
@@ -13,10 +15,17 @@ export const jobStatus = s.object({
   error: s.nullable(s.string('The last failure. It starts with "Recovered from:" if the job is no longer failing.')),
   lag: s.nullable(s.integer('The number of input offsets that the job has not committed. Null if that is unknown.')),
   memoryBytes: s.nullable(s.integer("The resident memory of the job's process.")),
-  details: s.record(s.nullable(s.union([s.string(), s.number()])), 'Figures that depend on the kind.'),
+  details,
+  tasks: s.array(
+    s.object({ task: s.integer(), phase: s.oneOf(['restoring', 'running']), details }),
+    'The tasks that have started.'
+  ),
   groupId: s.string("The group that holds the job's input offsets."),
   stateTopic: s.string("The topic that holds the job's state, if it has any."),
-  config: s.record<unknown>({}, 'The definition, whose fields depend on the kind and may change between releases.')
+  config: s.record<unknown>(
+    {},
+    'The definition, whose fields depend on the kind and may change between releases. A connector shows only its type and class.'
+  )
 })
 
 export type JobStatus = s.Infer<typeof jobStatus>

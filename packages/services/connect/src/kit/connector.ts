@@ -16,6 +16,8 @@ interface PluginBase {
   readonly check?: (config: Config) => Problem[]
   /** Returns the broker that must run the connector, because it uses a directory that only this broker has. */
   readonly brokerOf?: (config: Config) => number | undefined
+  /** What a deleted connector leaves in the other system unless `cleanUp` is called, such as `its replication slot`. */
+  readonly leavesBehind?: string
 }
 
 /** Describes a connector. Brokers load this description, but only a connector's process calls `load`. */
@@ -57,6 +59,8 @@ export type RejectedRecord = SinkRecord | { readonly place: string; readonly byt
 interface Program {
   /** Connects to the other system and checks permissions and settings. It changes nothing. */
   validate(context: ConnectorContext): Promise<Problem[]>
+  /** Removes what `leavesBehind` names, while no task runs. It can be repeated. Returns a sentence about what it did. */
+  cleanUp?(context: ConnectorContext): Promise<string>
 }
 
 export type OffsetFields = Readonly<Record<string, string | number | bigint | boolean | null>>

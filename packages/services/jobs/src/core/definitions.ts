@@ -39,7 +39,7 @@ function parseJob(text: string): StoredJob | undefined {
       [job.id, job.kind, job.owner, job.ownerAddress, job.revision].every((field) => typeof field === 'string') &&
       // The id is used as a directory name.
       /^\w+$/.test(job.id) &&
-      ['running', 'paused'].includes(job.target) &&
+      ['running', 'paused', 'stopped'].includes(job.target) &&
       [job.partition, job.taskCount].every((count) => Number.isInteger(count) && count >= 0 && count <= 10_000)
     return isValid ? job : undefined
   } catch {

@@ -2,7 +2,7 @@ import type { JobStatus } from '@gregor/admin/jobs'
 import type { TaskReport } from '../task.ts'
 
 /** The part of a job's status that only its broker knows. */
-export type LocalStatus = Pick<JobStatus, 'state' | 'restarts' | 'error' | 'lag' | 'memoryBytes' | 'details'>
+export type LocalStatus = Pick<JobStatus, 'state' | 'restarts' | 'error' | 'lag' | 'memoryBytes' | 'details' | 'tasks'>
 
 const FIRST_PAUSE_MS = 500
 const PAUSE_MS_MAX = 60_000

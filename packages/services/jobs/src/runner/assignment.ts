@@ -26,7 +26,7 @@ export class Assignment {
     this.job = job
     this.#ports = ports
     this.settled = this.#settle(previous)
-    this.done = this.settled.then(() => (job.target === 'paused' ? undefined : this.#repeat(() => this.#runProcess())))
+    this.done = this.settled.then(() => (job.target === 'running' ? this.#repeat(() => this.#runProcess()) : undefined))
   }
 
   get isStopped(): boolean {
@@ -35,10 +35,14 @@ export class Assignment {
 
   get status(): Omit<LocalStatus, 'lag'> {
     const process = this.#process
-    const { state, details } = combineReports([...(process?.reports.values() ?? [])], this.job.taskCount)
+    const tasks = Array.from(process?.reports ?? [], ([task, report]) => ({ task, ...report }))
+    const { state, details } = combineReports(tasks, this.job.taskCount)
+    // A task can keep running while its target is down, and then reports the error itself.
+    const reportedError = typeof details['error'] === 'string' ? details['error'] : undefined
     const memoryBytes = process?.residentBytes ?? null
-    const shown = this.#stateOr(state)
-    return { state: shown, restarts: this.#restarts, error: this.#errorIn(shown), memoryBytes, details }
+    const shown = this.#stateOr(reportedError === undefined ? state : 'failed')
+    const error = (shown === 'failed' ? reportedError : undefined) ?? this.#errorIn(shown)
+    return { state: shown, restarts: this.#restarts, error, memoryBytes, details, tasks }
   }
 
   stop(): void {
@@ -46,7 +50,7 @@ export class Assignment {
   }
 
   #stateOr(reported: LocalStatus['state']): LocalStatus['state'] {
-    if (this.job.target === 'paused') return this.#isSettled ? 'paused' : 'stopping'
+    if (this.job.target !== 'running') return this.#isSettled ? this.job.target : 'stopping'
     if (this.#process?.isSilent === true) return 'unknown'
     const ranMs = this.#ports.node.clock.monotonicMs() - (this.#process?.reportedAtMs ?? Infinity)
     return this.#restarts > 0 && ranMs < RECOVERED_MS ? 'failed' : reported
@@ -61,7 +65,7 @@ export class Assignment {
   async #settle(previous: Promise<void> | undefined): Promise<void> {
     await previous
     // A running job fences its predecessor itself.
-    if (this.job.target === 'paused') await this.#repeat(() => this.#ports.resources.fence(this.job))
+    if (this.job.target !== 'running') await this.#repeat(() => this.#ports.resources.fence(this.job))
     this.#isSettled = true
   }
 

@@ -1,4 +1,4 @@
-import { onAbort, pause, sizeText, within } from '@gregor/base'
+import { asError, onAbort, pause, sizeText, within } from '@gregor/base'
 import { type Child, ChildExitError } from '../child-process.ts'
 import { groupIdOf, stateTopicOf, transactionalIdsOf } from '../core/names.ts'
 import type { StoredJob } from '../job.ts'
@@ -23,6 +23,7 @@ export class JobProcess {
   readonly #ports: RunnerPorts
   #child: Child | undefined
   #pingedAtMs: number | undefined
+  #mask = (text: string): string => text
 
   constructor(job: StoredJob, ports: RunnerPorts) {
     this.#job = job
@@ -53,7 +54,7 @@ export class JobProcess {
       await Promise.race([running, stopped, this.#watch(child, ended.signal)])
       await within(scheduler, STOP_GRACE_MS, Promise.all([child.call('stop'), running]))
     } catch (error) {
-      if (!(error instanceof ChildExitError) || error.reason !== 'memory') throw error
+      if (!(error instanceof ChildExitError) || error.reason !== 'memory') throw this.#masked(error)
       const message = `The job needed more than ${sizeText(memoryBytes)} of memory. Raise gregor.jobs.memory.max.bytes, or reduce the job's state.`
       throw new Error(message, { cause: error })
     } finally {
@@ -85,13 +86,20 @@ export class JobProcess {
     const owner = node.actForJob(job, [stateTopicOf(job), groupIdOf(job), ...transactionalIdsOf(job)])
     const own = {
       createStateTopic: () => resources.createStateTopic(job),
-      report: ({ task, ...report }: ReportCall) => {
-        this.reports.set(task, report)
+      report: ({ task, phase, details }: ReportCall) => {
+        const masked = Object.entries(details).map(
+          ([key, of]) => [key, typeof of === 'string' ? this.#mask(of) : of] as const
+        )
+        this.reports.set(task, { phase, details: Object.fromEntries(masked) })
         if (this.reports.size === job.taskCount) this.reportedAtMs ??= node.clock.monotonicMs()
       }
     }
-    const all = { ...handlers?.({ node, owner }), ...own }
+    const all = { ...handlers?.({ node, owner, job, maskWith: (mask) => (this.#mask = mask) }), ...own }
     return startChild({ entry, caller: owner, clientId: `job-${job.name}`, handlers: all, memoryBytes })
+  }
+
+  #masked(error: unknown): Error {
+    return new Error(this.#mask(asError(error).message))
   }
 
   /** Rejects if the process hangs. */

@@ -1,5 +1,6 @@
 import { asError, pause, within } from '@gregor/base'
 import { Unavailable } from '@gregor/http'
+import { brokerOf } from '../core/names.ts'
 import type { LocalStatus } from '../core/task-state.ts'
 import type { StoredJob } from '../job.ts'
 import type { JobStore } from '../store/job-store.ts'
@@ -15,7 +16,7 @@ const LAG_TIMEOUT_MS = 1000
 
 export type RunnerStore = Pick<JobStore, 'known' | 'leaders' | 'current' | 'onCaughtUp'>
 
-/** Runs the jobs of the partitions of the jobs topic that this broker leads. */
+/** Runs the jobs of the partitions of the jobs topic that this broker leads, and those that are pinned to it. */
 export class Runner {
   readonly #store: RunnerStore
   readonly #ports: RunnerPorts
@@ -72,7 +73,7 @@ export class Runner {
     const { node, isIsolated } = this.#ports
     if (this.#stop.signal.aborted || isIsolated()) return []
     const { leaders, known } = this.#store
-    return [...known.jobs.values()].filter(({ partition }) => leaders[partition] === node.nodeId)
+    return [...known.jobs.values()].filter((job) => brokerOf(job, leaders) === node.nodeId)
   }
 
   /** Stops the assignments that are out of date, and returns the jobs that have no assignment. */

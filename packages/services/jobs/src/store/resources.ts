@@ -39,7 +39,7 @@ export class JobResources {
     return this.#createTopic(jobsTopic, JOB_PARTITIONS)
   }
 
-  createStateTopic(job: JobDefinition): Promise<void> {
+  createStateTopic(job: Pick<JobDefinition, 'name' | 'id' | 'connector'>): Promise<void> {
     return this.#createTopic(stateTopicOf(job), 1)
   }
 
@@ -56,9 +56,10 @@ export class JobResources {
     }
   }
 
+  /** Keeps a connector's offsets, which are in the state topic for a source, and in the group for a sink. */
   async remove(job: JobDefinition): Promise<void> {
-    await this.deleteTopic(stateTopicOf(job))
-    if (!this.#exists(internalTopics.consumerOffsets)) return
+    if (job.connector?.type !== 'source') await this.deleteTopic(stateTopicOf(job))
+    if (job.connector !== undefined || !this.#exists(internalTopics.consumerOffsets)) return
     const group = groupIdOf(job)
     await this.#asBroker(async ({ cluster, pause }) => {
       const coordinator = await cluster.coordinator(group, pause)
@@ -78,7 +79,7 @@ export class JobResources {
 
   /** Returns null if the job has not committed any offsets, or if they cannot be read now. */
   async lagOf(job: JobDefinition): Promise<number | null> {
-    if (!this.#exists(internalTopics.consumerOffsets)) return null
+    if (job.connector?.type === 'source' || !this.#exists(internalTopics.consumerOffsets)) return null
     const groupId = groupIdOf(job)
     const measure = async ({ cluster, pause }: ClientContext): Promise<number | null> => {
       const coordinator = await cluster.coordinator(groupId, pause)

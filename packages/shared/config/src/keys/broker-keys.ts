@@ -1,6 +1,7 @@
 import { defaultValues, type ConfigKey, type ConfigValues } from '../config-key.ts'
 import { authorizerKeys } from './broker/authorizer-keys.ts'
 import { balanceKeys } from './broker/balance-keys.ts'
+import { connectKeys } from './broker/connect-keys.ts'
 import { delegationTokenKeys } from './broker/delegation-token-keys.ts'
 import { groupKeys } from './broker/group-keys.ts'
 import { ignoredKeys } from './broker/ignored-keys.ts'
@@ -30,6 +31,7 @@ export const brokerKeys = {
   ...tierKeys,
   ...linkKeys,
   ...jobKeys,
+  ...connectKeys,
   ...replicationKeys,
   ...balanceKeys,
   ...groupKeys,
