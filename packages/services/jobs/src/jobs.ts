@@ -1,5 +1,5 @@
 import type { JobStatus } from '@gregor/admin/jobs'
-import { asError, pause } from '@gregor/base'
+import { asError, type BrokerId, pause } from '@gregor/base'
 import { retry } from '@gregor/client'
 import { type Caller, HttpError, type HttpNode, permissions, RETRY_TIMEOUT_MS, Unavailable } from '@gregor/http'
 import { hasJobs, jobsTopic } from '@gregor/metadata'
@@ -162,7 +162,7 @@ export class Jobs {
   async #settle(job: StoredJob): Promise<StoredJob> {
     const { name } = job
     // A job that is pinned to a broker that is down must still be changeable. That broker reads the change when it starts.
-    if (job.broker !== undefined && this.#node.metadata.image.brokers.get(job.broker)?.fenced !== false) {
+    if (job.broker !== undefined && this.#node.metadata.image.brokers.get(job.broker as BrokerId)?.fenced !== false) {
       if (job.target !== 'running') await this.#resources.fence(job)
       return job
     }

@@ -14,8 +14,11 @@ interface PluginBase {
   readonly isSingleTask?: true
   /** Checks combinations of keys, without I/O. */
   readonly check?: (config: Config) => Problem[]
-  /** Returns the broker that must run the connector, because it uses a directory that only this broker has. */
-  readonly brokerOf?: (config: Config) => number | undefined
+  /**
+   * Returns the broker that must run the connector, because it uses a directory that only this broker has.
+   * With `here`, the connector stays on the broker that received the request to create it.
+   */
+  readonly brokerOf?: (config: Config) => number | 'here' | undefined
   /** What a deleted connector leaves in the other system unless `cleanUp` is called, such as `its replication slot`. */
   readonly leavesBehind?: string
 }

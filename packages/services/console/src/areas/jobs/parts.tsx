@@ -13,6 +13,7 @@ const tones: Readonly<Record<JobStatus['state'], Tone>> = {
   failed: 'bad',
   stopping: 'info',
   paused: 'neutral',
+  stopped: 'neutral',
   unknown: 'warn'
 }
 

@@ -1,0 +1,50 @@
+import { nearestName } from '@gregor/config'
+import { checkConverters, converterTuningKeys } from '../converters/keys.ts'
+import { Config, type ConfigKey, type Plugin, type Problem } from '../kit/index.ts'
+import { checkTransforms } from '../transforms/keys.ts'
+import { checkCommonKeys } from './check-common-keys.ts'
+import { valueProblem } from './check-value.ts'
+import { commonTuningKeys, isLoginOverride } from './common-keys.ts'
+import { keysOf, pluginOf, unknownPluginText } from './keys.ts'
+
+/** Checks a config whose references are resolved, without I/O. The messages may contain secrets. */
+export function checkConfig(given: ReadonlyMap<string, string>): Problem[] {
+  const connectorClass = given.get('connector.class') ?? ''
+  const plugin = pluginOf(connectorClass)
+  if (plugin === undefined) return [{ key: 'connector.class', message: unknownPluginText(connectorClass) }]
+  const keys = keysOf(plugin, given)
+  const config = new Config(given, keys)
+  const ofValues = keys.flatMap((key): Problem[] => {
+    const message = valueProblem(key, given.get(key.name))
+    return message === undefined ? [] : [{ key: key.name, message }]
+  })
+  // The checks of combinations rely on the types. They do not need the name, which a form may still lack.
+  const areValuesValid = ofValues.every(({ key }) => key === 'name')
+  const specific = [
+    ...ofValues,
+    ...checkCommonKeys(plugin, config),
+    ...(areValuesValid
+      ? [...checkConverters(plugin, config), ...checkTransforms(plugin, config), ...(plugin.check?.(config) ?? [])]
+      : [])
+  ]
+  const handled = new Set([...keys.map(({ name }) => name), ...specific.map(({ key }) => key)])
+  const unknown = [...given.keys()].filter((name) => !handled.has(name))
+  return [...specific, ...unknown.map((name) => unknownKeyProblem(name, plugin, keys))]
+}
+
+function unknownKeyProblem(key: string, plugin: Plugin, keys: readonly ConfigKey[]): Problem {
+  if (isLoginOverride(key)) {
+    return { key, message: `Remove ${key}. A connector always uses this cluster, with the permissions of its owner.` }
+  }
+  const tuningKeys = [...commonTuningKeys, ...converterTuningKeys, ...(plugin.tuningKeys ?? [])]
+  if (tuningKeys.some((tuning) => (typeof tuning === 'string' ? tuning === key : tuning.test(key)))) {
+    return { key, message: `${key} has no effect in Gregor. It does not change the data.`, isWarning: true }
+  }
+  const nearest = nearestName(
+    key,
+    keys.map(({ name }) => name)
+  )
+  const advice =
+    nearest === undefined ? 'Remove it, or run the connector on Kafka Connect.' : `Did you mean ${nearest}?`
+  return { key, message: `This connector does not support the key ${key}. ${advice}` }
+}

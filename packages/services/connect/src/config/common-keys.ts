@@ -1,0 +1,128 @@
+import type { ConfigKey, Plugin } from '../kit/index.ts'
+
+export const DEAD_LETTER_TOPIC = 'errors.deadletterqueue.topic.name'
+export const TOPIC_CREATION_PREFIX = 'topic.creation.default.'
+
+const TASKS_MAX = 64
+const REPLICAS_MAX = 32_767
+
+const general: readonly ConfigKey[] = [
+  {
+    name: 'name',
+    type: 'STRING',
+    group: 'Common',
+    isRequired: true,
+    doc: 'A name that no other connector or job has.'
+  },
+  {
+    name: 'connector.class',
+    type: 'STRING',
+    group: 'Common',
+    isRequired: true,
+    isAddress: true,
+    doc: 'A short name, or the class name of a connector for Kafka Connect, whose keys and defaults then apply.'
+  },
+  {
+    name: 'tasks.max',
+    type: 'INT',
+    group: 'Common',
+    default: '1',
+    min: 1,
+    max: TASKS_MAX,
+    doc: 'The maximum number of tasks. All tasks of a connector share one process.'
+  }
+]
+
+const ofSinks: readonly ConfigKey[] = [
+  { name: 'topics', type: 'LIST', group: 'Common', doc: 'The topics to read. Set either this key or `topics.regex`.' },
+  {
+    name: 'topics.regex',
+    type: 'STRING',
+    group: 'Common',
+    doc: 'A regular expression for the whole names of the topics to read.'
+  },
+  {
+    name: 'consumer.override.auto.offset.reset',
+    type: 'STRING',
+    group: 'Common',
+    default: 'earliest',
+    choices: ['earliest', 'latest'],
+    doc: 'Where to start in a partition for which the connector has no offset.'
+  }
+]
+
+const ofSources: readonly ConfigKey[] = [
+  {
+    name: `${TOPIC_CREATION_PREFIX}partitions`,
+    type: 'INT',
+    group: 'Topic creation',
+    default: '-1',
+    min: -1,
+    doc: "The number of partitions of a new topic. -1 = the broker's default. Other keys with this prefix set topic configs, such as `topic.creation.default.cleanup.policy`."
+  },
+  {
+    name: `${TOPIC_CREATION_PREFIX}replication.factor`,
+    type: 'INT',
+    group: 'Topic creation',
+    default: '-1',
+    min: -1,
+    max: REPLICAS_MAX,
+    doc: "The replication factor of a new topic. -1 = the broker's default."
+  }
+]
+
+const errorKeys = (hasHeaders: boolean): ConfigKey[] => [
+  {
+    name: 'errors.tolerance',
+    type: 'STRING',
+    group: 'Error handling',
+    default: 'none',
+    choices: ['none', 'all'],
+    doc: 'Whether a bad record stops the task (`none`) or goes to the dead letter topic (`all`). A target that is down is always retried.'
+  },
+  {
+    name: DEAD_LETTER_TOPIC,
+    type: 'STRING',
+    group: 'Error handling',
+    doc: 'The topic for bad records. It is created if necessary.'
+  },
+  {
+    name: 'errors.deadletterqueue.topic.replication.factor',
+    type: 'INT',
+    group: 'Error handling',
+    default: '-1',
+    min: -1,
+    max: REPLICAS_MAX,
+    doc: "The replication factor of a new dead letter topic. -1 = the broker's default."
+  },
+  {
+    name: 'errors.deadletterqueue.context.headers.enable',
+    type: 'BOOLEAN',
+    group: 'Error handling',
+    default: String(hasHeaders),
+    doc: 'Whether dead letters get `__connect.errors.*` headers with their origin and the error.'
+  }
+]
+
+export const isClassName = ({ name }: Plugin): boolean => name.includes('.')
+
+/** Returns the keys that forms show before and after the connector's own keys. */
+export function commonKeys(plugin: Plugin): Record<'before' | 'after', readonly ConfigKey[]> {
+  const isSink = plugin.type === 'sink'
+  return {
+    before: [...general, ...(isSink ? ofSinks : [])],
+    after: [...errorKeys(!isClassName(plugin)), ...(isSink ? [] : ofSources)]
+  }
+}
+
+/** Keys of Kafka Connect that do not affect the data. */
+export const commonTuningKeys: readonly RegExp[] = [
+  /^(?:tasks\.max\.enforce|config\.action\.reload|exactly\.once\.support|transaction\.boundary\.interval\.ms)$/,
+  /^errors\.(?:retry\.(?:timeout|delay\.max\.ms)|log\.(?:enable|include\.messages))$/,
+  /^producer\.override\.(?:acks|batch\.size|buffer\.memory|compression\.type|enable\.idempotence|linger\.ms|max\.request\.size|retries)$/,
+  /^consumer\.override\.(?:fetch\.(?:min|max)\.bytes|max\.partition\.fetch\.bytes|max\.poll\.records)$/,
+  /^(?:producer|consumer|admin)\.override\.(?:client\.id|[a-z.]+\.ms)$/
+]
+
+export const isLoginOverride = (name: string): boolean =>
+  /^(?:producer|consumer|admin)\.(?:override\.)?(?:sasl\.|ssl\.|security\.|bootstrap\.)/.test(name)
