@@ -35,18 +35,19 @@ export const converterTuningKeys: readonly RegExp[] = [
 
 const flag = (name: string, isOn: boolean, doc: string): SubKey => ({ name, type: 'BOOLEAN', default: `${isOn}`, doc })
 
-function decimalFormat(doc: string): SubKey {
-  return { name: 'decimal.format', type: 'STRING', default: 'BASE64', choices: ['BASE64', 'NUMERIC'], doc }
+const decimalFormat: SubKey = {
+  name: 'decimal.format',
+  type: 'STRING',
+  default: 'BASE64',
+  choices: ['BASE64', 'NUMERIC'],
+  doc: 'Whether decimals are written as the base64 of their bytes or as numbers. Both forms can be read.'
 }
 
 function subKeysOf(name: string, part: Part, plugin: Plugin): SubKey[] {
   const kind = converterKindOf(name)
   const isClass = name.toLowerCase() !== kind
-  const jsonKeys = [
-    decimalFormat('Whether decimals are written as the base64 of their bytes or as numbers. Both forms can be read.'),
-    flag('replace.null.with.default', isClass, 'Whether a null becomes the default value of its field.')
-  ]
   const registryKeys: SubKey[] = [
+    flag('ignore.default.for.nullables', !isClass, 'Whether a null stays null in a field that has a default value.'),
     flag('auto.register.schemas', true, 'Whether a source registers its schemas. Otherwise they must already exist.'),
     flag('normalize.schemas', false, 'Whether a source normalizes schemas before it registers them or looks them up.'),
     {
@@ -71,7 +72,8 @@ function subKeysOf(name: string, part: Part, plugin: Plugin): SubKey[] {
     case 'json':
       return [
         flag('schemas.enable', isClass, 'Whether each record is an envelope with `schema` and `payload`.'),
-        ...jsonKeys,
+        decimalFormat,
+        flag('replace.null.with.default', isClass, 'Whether a null becomes the default value of its field.'),
         ...(plugin.type === 'sink' ? [content] : [])
       ]
     case 'string':
@@ -85,26 +87,19 @@ function subKeysOf(name: string, part: Part, plugin: Plugin): SubKey[] {
         }
       ]
     case 'avro':
+      return [...registryKeys, scrub]
     case 'protobuf':
       return [
         ...registryKeys,
         scrub,
         flag(
-          'ignore.default.for.nullables',
+          'optional.for.nullables',
           !isClass,
-          'Whether a null stays null in an optional field that has a default value.'
+          'Whether a source marks optional fields, so that null differs from zero.'
         )
       ]
     case 'json-schema':
-      return [
-        ...registryKeys,
-        jsonKeys[0]!,
-        flag(
-          'ignore.default.for.nullables',
-          !isClass,
-          'Whether a null stays null in an optional field that has a default value.'
-        )
-      ]
+      return [...registryKeys, decimalFormat]
     default:
       return []
   }

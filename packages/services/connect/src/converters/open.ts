@@ -1,29 +1,49 @@
 import type { Config } from '../kit/index.ts'
-import { type Converter, type Part, tombstone } from './converter.ts'
+import type { Converter, Part } from './converter.ts'
 import { formatDetector } from './detect.ts'
 import { jsonConverter } from './json/converter.ts'
 import { converterKindOf } from './keys.ts'
+import type { Call } from './registry/calls.ts'
+import { registryDecoder } from './registry/decoder.ts'
+import { registryEncoder } from './registry/encoder.ts'
 import { bytesConverter, stringConverter } from './simple.ts'
 
 export type { Converter }
 
-/** `call` reaches the handlers in `registry-handlers.ts`. */
-export function openConverter(
-  config: Config,
-  part: Part,
-  _call: (method: string, input?: unknown) => Promise<unknown>
-): Converter {
+const schemaTypes = { avro: 'AVRO', protobuf: 'PROTOBUF', 'json-schema': 'JSON' } as const
+
+/** Opens a converter of a checked config. `call` reaches the handlers in `registry-handlers.ts`. */
+export function openConverter(config: Config, part: Part, call: Call): Converter {
   const key = `${part}.converter`
-  const kind = converterKindOf(config.string(key))
+  const isOn = (name: string): boolean => config.boolean(`${key}.${name}`)
+  const kind = converterKindOf(config.string(key))!
   if (kind === 'string') return stringConverter
   if (kind === 'bytes') return bytesConverter
+  const hasNumericDecimals = config.optional(`${key}.decimal.format`) === 'NUMERIC'
   if (kind === 'json')
     return jsonConverter({
-      hasSchemas: config.boolean(`${key}.schemas.enable`),
-      hasNumericDecimals: config.optional(`${key}.decimal.format`) === 'NUMERIC',
-      replacesNull: config.boolean(`${key}.replace.null.with.default`),
+      hasSchemas: isOn('schemas.enable'),
+      hasNumericDecimals,
+      replacesNull: isOn('replace.null.with.default'),
       schemaContent: config.optional(`${key}.schema.content`)
     })
-  const detect = formatDetector()
-  return { ...bytesConverter, decode: (topic, bytes) => (bytes === null ? tombstone : detect(topic, bytes)) }
+  const options = {
+    part,
+    hasNumericDecimals,
+    isNative: config.string(key).toLowerCase() === kind,
+    replacesNull: kind !== 'auto' && !isOn('ignore.default.for.nullables'),
+    scrubsNames: isOn('scrub.invalid.names'),
+    marksOptional: isOn('optional.for.nullables')
+  }
+  if (kind === 'auto')
+    return { ...bytesConverter, decode: registryDecoder({ ...options, accepts: formatDetector() }, call) }
+  const registration = {
+    strategy: config.string(`${key}.${part}.subject.name.strategy`),
+    normalize: isOn('normalize.schemas'),
+    mayRegister: isOn('auto.register.schemas')
+  }
+  return {
+    encode: registryEncoder(schemaTypes[kind], { ...options, ...registration }, call),
+    decode: registryDecoder({ ...options, accepts: schemaTypes[kind] }, call)
+  }
 }

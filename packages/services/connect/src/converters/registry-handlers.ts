@@ -3,8 +3,6 @@ import { type Caller, HttpError, type HttpNode } from '@gregor/http'
 import { readRulesOf, registryOf } from '@gregor/registry'
 import type { RegistryCalls } from './registry/calls.ts'
 
-const INCOMPATIBLE = 409
-
 /** Returns the broker's side of `RegistryCalls`. `caller` is the connector's owner. */
 export function registryHandlers(node: HttpNode, caller: Caller): Pick<RegistryCalls, keyof RegistryCalls> {
   return {
@@ -16,16 +14,15 @@ export function registryHandlers(node: HttpNode, caller: Caller): Pick<RegistryC
     },
     async 'connect.schemaId'({ subject, normalize, mayRegister, ...schema }) {
       const registry = registryOf(node)
-      try {
-        const found = await registry[mayRegister ? 'register' : 'lookUp'](caller, subject, schema, { normalize })
-        const reason = registry.whyNotWritable(found, [subject])
-        return reason === undefined ? ok(found.id) : err(reason)
-      } catch (error) {
-        if (!(error instanceof HttpError)) throw error
-        const message = `Cannot ${mayRegister ? 'register' : 'find'} the schema under the subject ${subject}: ${error.message}`
-        if (error.status === INCOMPATIBLE) return err(message)
-        throw new Error(message, { cause: error })
-      }
+      const failure = `Cannot ${mayRegister ? 'register' : 'find'} the schema under the subject ${subject}`
+      const found = await registry[mayRegister ? 'register' : 'lookUp'](caller, subject, schema, { normalize }).catch(
+        (error: unknown) => {
+          throw error instanceof HttpError ? new Error(`${failure}: ${error.message}`) : error
+        }
+      )
+      const reason = registry.whyNotWritable(found, [subject])
+      if (reason !== undefined) throw new Error(reason)
+      return found.id
     }
   }
 }

@@ -32,6 +32,19 @@ export class ByteReader {
     return (byte >> 1) ^ -(byte & 1)
   }
 
+  /** Reads a long. Returns a BigInt only if a number cannot hold the value. */
+  integer(): number | bigint {
+    const start = this.#at
+    for (let zigzag = 0, weight = 1; weight < 2 ** 49; weight *= 0x80) {
+      const byte = this.#bytes[this.#at++] ?? endsEarly()
+      zigzag += (byte & 0x7f) * weight
+      if (byte < 0x80) return zigzag % 2 === 0 ? zigzag / 2 : -(zigzag + 1) / 2
+    }
+    this.#at = start
+    const long = this.long()
+    return Number.isSafeInteger(Number(long)) ? Number(long) : long
+  }
+
   bytes(length = this.count()): Buffer {
     if (length < 0 || length > this.left) endsEarly()
     return this.#bytes.subarray(this.#at, (this.#at += length))

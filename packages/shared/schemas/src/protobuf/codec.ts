@@ -41,7 +41,7 @@ export function protoCodec(schema: ProtoSchema): Codec {
   }
 }
 
-function compile({ file, imported, symbols }: ProtoSchema): Root {
+export function compile({ file, imported, symbols }: ProtoSchema): Root {
   const seen = new Set<string>()
   const files = [...imported.values(), file].toReversed().map((one) => {
     // Keep only the first definition. Two files may define the same type, and protobufjs rejects duplicates.

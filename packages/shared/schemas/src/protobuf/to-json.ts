@@ -53,7 +53,7 @@ class Printer {
     if (!field.map) return this.#value(field, value)
     const { keyType } = field as unknown as protobufjs.MapField
     const entries = Object.entries(value).map(([key, item]) =>
-      this.#member(keyText(keyType, key), this.#value(field, item))
+      this.#member(protoKeyText(keyType, key), this.#value(field, item))
     )
     return `{${entries.join()}}`
   }
@@ -103,7 +103,7 @@ class Printer {
 }
 
 /** The decoder stores a 64-bit key as its eight bytes. */
-function keyText(keyType: string, key: string): string {
+export function protoKeyText(keyType: string, key: string): string {
   if (!keyType.endsWith('64') || key.length !== 8) return key
   const bytes = Buffer.from(key, 'latin1')
   return String(/^(?:u|fixed)/.test(keyType) ? bytes.readBigUInt64LE() : bytes.readBigInt64LE())

@@ -40,7 +40,7 @@ export class JsonDecoder {
   readonly #latestOfTopic = new LruMap<KnownSchema>(CACHED_MAX)
 
   constructor(replacesNull: boolean) {
-    this.#readerOf = jsonReaders(replacesNull)
+    this.#readerOf = jsonReaders({ replacesNull })
   }
 
   /** Reads an envelope without parsing its schema. Returns undefined if the bytes do not begin with a known one. */

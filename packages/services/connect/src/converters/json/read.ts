@@ -1,4 +1,4 @@
-import { integerOf, JsonNumber } from '@gregor/schemas'
+import { compareDecimals, integerOf, JsonNumber } from '@gregor/schemas'
 import { logicalTypes, type Schema, type StructSchema, type Value } from '../../kit/index.ts'
 import { decimalBytes, perSchema, scaleOf } from '../../values/index.ts'
 import { Mismatch, mismatch, valueForNull } from '../mismatch.ts'
@@ -9,6 +9,12 @@ export type JsonReader = (json: unknown) => Value
 /** `JSON.parse` may have rounded a number. The caller must parse the text again and keep all digits. */
 export class RoundedNumber extends Error {}
 
+export interface ReadOptions {
+  readonly replacesNull: boolean
+  /** Rejects undeclared properties and numbers that a double would round, instead of ignoring the difference. */
+  readonly isLossless?: boolean
+}
+
 const integerBits = { int8: 8, int16: 16, int32: 32, int64: 64 } as const
 const BASE64 = /^[A-Za-z0-9+/]*={0,2}$/
 
@@ -16,15 +22,15 @@ export const isObject = (json: unknown): json is Readonly<Record<string, unknown
   typeof json === 'object' && json !== null && !Array.isArray(json) && !(json instanceof JsonNumber)
 
 /** Returns the reader of each schema. Unlike Kafka's JsonConverter, a reader never truncates a value to make it fit. */
-export function jsonReaders(replacesNull: boolean): (schema: Schema) => JsonReader {
+export function jsonReaders({ replacesNull, isLossless = false }: ReadOptions): (schema: Schema) => JsonReader {
   const readerOf = perSchema((schema): JsonReader => {
-    const read = compile(schema, readerOf)
+    const read = compile(schema, readerOf, isLossless)
     return (json) => (json === null || json === undefined ? valueForNull(schema, replacesNull) : read(json))
   })
   return readerOf
 }
 
-function compile(schema: Schema, readerOf: (schema: Schema) => JsonReader): JsonReader {
+function compile(schema: Schema, readerOf: (schema: Schema) => JsonReader, isLossless: boolean): JsonReader {
   switch (schema.type) {
     case 'string':
       return (json) => (typeof json === 'string' ? json : mismatch('must be a string'))
@@ -33,7 +39,7 @@ function compile(schema: Schema, readerOf: (schema: Schema) => JsonReader): Json
     case 'float32':
       return (json) => Math.fround(readFloat(json))
     case 'float64':
-      return readFloat
+      return isLossless ? readExactFloat : readFloat
     case 'bytes':
       return schema.name === logicalTypes.decimal ? decimalReader(scaleOf(schema)) : readBytes
     case 'array': {
@@ -42,28 +48,39 @@ function compile(schema: Schema, readerOf: (schema: Schema) => JsonReader): Json
     }
     case 'map': {
       const [readKey, read] = [readerOf(schema.keys), readerOf(schema.values)]
-      const entriesOf = schema.keys.type === 'string' ? membersOf : pairsOf
-      return (json) => new Map(entriesOf(json).map(([key, item]) => [readKey(key), read(item)]))
+      return (json) =>
+        new Map(entriesOf(json, schema.keys.type === 'string').map(([key, item]) => [readKey(key), read(item)]))
     }
     case 'struct':
-      return structReader(schema, readerOf)
+      return structReader(schema, readerOf, isLossless)
     default:
       return integerReader(integerBits[schema.type])
   }
 }
 
-const membersOf = (json: unknown): unknown[][] =>
-  isObject(json) ? Object.entries(json) : mismatch('must be an object')
-
-const pairsOf = (json: unknown): unknown[][] =>
-  Array.isArray(json) && json.every((pair) => Array.isArray(pair) && pair.length === 2)
-    ? (json as unknown[][])
-    : mismatch('must be an array of pairs, because the keys of the map are not strings')
+/** Kafka writes the entries of a map with other keys as pairs, and Confluent writes them as objects. */
+function entriesOf(json: unknown, hasStringKeys: boolean): unknown[][] {
+  if (hasStringKeys && isObject(json)) return Object.entries(json)
+  if (!Array.isArray(json)) return mismatch(hasStringKeys ? 'must be an object' : 'must be an array of pairs')
+  return json.map((entry: unknown) => {
+    if (isObject(entry) && 'key' in entry) return [entry['key'], entry['value']]
+    return Array.isArray(entry) && entry.length === 2
+      ? (entry as unknown[])
+      : mismatch('has an entry that is not a pair')
+  })
+}
 
 function readFloat(json: unknown): number {
   if (typeof json === 'number') return json
   if (json instanceof JsonNumber) return json.value
   return json === 'NaN' || json === 'Infinity' || json === '-Infinity' ? Number(json) : mismatch('must be a number')
+}
+
+function readExactFloat(json: unknown): number {
+  const value = readFloat(json)
+  if (!(json instanceof JsonNumber)) return value
+  const isExact = Number.isFinite(value) && compareDecimals(json.exact, new JsonNumber(String(value)).exact) === 0
+  return isExact ? value : mismatch('has more digits than a double')
 }
 
 const readBytes = (json: unknown): Buffer =>
@@ -92,12 +109,18 @@ function integerReader(bits: number): JsonReader {
   }
 }
 
-function structReader({ fields }: StructSchema, readerOf: (schema: Schema) => JsonReader): JsonReader {
+function structReader(
+  { fields }: StructSchema,
+  readerOf: (schema: Schema) => JsonReader,
+  isLossless: boolean
+): JsonReader {
   const names = fields.map(({ name }) => name)
   const readers = fields.map(({ schema }) => readerOf(schema))
+  const declared = new Set(names)
   const hasInheritedName = names.some((name) => name in Object.prototype)
   return (json) => {
     if (!isObject(json)) return mismatch('must be an object')
+    if (isLossless && !Object.keys(json).every((name) => declared.has(name))) mismatch('has an undeclared property')
     const values: Value[] = []
     try {
       for (const name of names)

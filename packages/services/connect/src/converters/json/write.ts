@@ -2,13 +2,15 @@ import { JsonNumber } from '@gregor/schemas'
 import { logicalTypes, type Schema, type StructSchema, type Value } from '../../kit/index.ts'
 import { bufferOf, isList, isMap, javaFloatText, perSchema, scaleOf } from '../../values/index.ts'
 import { javaDecimalText } from '../../values/java-text.ts'
-import { Mismatch, mismatch, valueForNull } from '../mismatch.ts'
+import { Mismatch, mismatch, valueForNull, wrongType } from '../mismatch.ts'
 
 export type JsonWriter = (value: Value) => string
 
 export interface WriteOptions {
   readonly hasNumericDecimals: boolean
   readonly replacesNull: boolean
+  /** Confluent's converter writes the entries of a map as objects with `key` and `value`, instead of as pairs. */
+  readonly hasEntryObjects?: boolean
 }
 
 // oxlint-disable-next-line no-control-regex
@@ -47,8 +49,15 @@ function writeObject(map: ReadonlyMap<Value, Value>, write: JsonWriter): string 
 const writePairs = (map: ReadonlyMap<Value, Value>, writeKey: JsonWriter, write: JsonWriter): string =>
   `[${Array.from(map, ([key, item]) => `[${writeKey(key)},${write(item)}]`).join(',')}]`
 
+const writeEntries = (map: ReadonlyMap<Value, Value>, writeKey: JsonWriter, write: JsonWriter): string =>
+  `[${Array.from(map, ([key, item]) => `{"key":${writeKey(key)},"value":${write(item)}}`).join(',')}]`
+
 /** Returns the writer of each schema. Its output is the payload that Kafka's JsonConverter writes. */
-export function jsonWriters({ hasNumericDecimals, replacesNull }: WriteOptions): (schema: Schema) => JsonWriter {
+export function jsonWriters({
+  hasNumericDecimals,
+  replacesNull,
+  hasEntryObjects
+}: WriteOptions): (schema: Schema) => JsonWriter {
   const writerOf = perSchema((schema): JsonWriter => {
     const write = compile(schema)
     return (value) => {
@@ -58,7 +67,7 @@ export function jsonWriters({ hasNumericDecimals, replacesNull }: WriteOptions):
   })
 
   function compile(schema: Schema): JsonWriter {
-    const wrong = (): never => mismatch(`is not of the type ${schema.type}, which its schema requires`)
+    const wrong = (): never => wrongType(schema)
     switch (schema.type) {
       case 'string':
         return (value) => (typeof value === 'string' ? quote(value) : wrong())
@@ -81,6 +90,8 @@ export function jsonWriters({ hasNumericDecimals, replacesNull }: WriteOptions):
       }
       case 'map': {
         const [writeKey, write] = [writerOf(schema.keys), writerOf(schema.values)]
+        if (hasEntryObjects && (schema.keys.type !== 'string' || schema.keys.optional))
+          return (value) => (isMap(value) ? writeEntries(value, writeKey, write) : wrong())
         if (schema.keys.type === 'string') return (value) => (isMap(value) ? writeObject(value, write) : wrong())
         return (value) => (isMap(value) ? writePairs(value, writeKey, write) : wrong())
       }

@@ -1,28 +1,26 @@
 import type { Result } from '@gregor/base'
-import type { Reference } from '@gregor/registry'
 import type { SchemaSource, SchemaTag, SchemaType } from '@gregor/schemas'
-
-export interface SchemaLookup {
-  readonly tag: SchemaTag
-  readonly topic: string
-}
 
 export interface Registration {
   readonly subject: string
   readonly schemaType: SchemaType
   readonly schema: string
-  readonly references?: readonly Reference[]
   readonly normalize: boolean
   /** If this is false, the schema must already be registered. */
   readonly mayRegister: boolean
 }
 
-/**
- * What a connector's process can ask the registry. An error in a result says why no record with this schema can be
- * processed. A call rejects if the registry is unavailable or the owner lacks a permission.
- */
+/** What a connector's process can ask the registry. A call rejects if an operator can remove the cause of its failure. */
 export interface RegistryCalls {
-  /** Returns null if there is no such schema. */
-  'connect.schema': (input: SchemaLookup) => Promise<Result<SchemaSource | null, string>>
-  'connect.schemaId': (input: Registration) => Promise<Result<number, string>>
+  /** Returns null if there is no such schema, or an error if records with this schema cannot be decoded. */
+  'connect.schema': (input: { tag: SchemaTag; topic: string }) => Promise<Result<SchemaSource | null, string>>
+  'connect.schemaId': (input: Registration) => Promise<number>
 }
+
+export type Call = (method: string, input?: unknown) => Promise<unknown>
+
+export const ask = <Method extends keyof RegistryCalls>(
+  call: Call,
+  method: Method,
+  input: Parameters<RegistryCalls[Method]>[0]
+): ReturnType<RegistryCalls[Method]> => call(method, input) as ReturnType<RegistryCalls[Method]>

@@ -1,0 +1,40 @@
+import { isUtf8 } from 'node:buffer'
+import { parseJson, type SchemaSource } from '@gregor/schemas'
+import { RecordError } from '../../kit/index.ts'
+import { bufferOf } from '../../values/index.ts'
+import { parseBytes } from '../json/decoder.ts'
+import { jsonReaders, RoundedNumber } from '../json/read.ts'
+import { withExactNumbers } from '../json/schema-json.ts'
+import { type FormatOptions, type FormatReader, NoConnectSchema } from '../registry/format.ts'
+import { JsonSchemaMapper } from './schema.ts'
+
+/** A double keeps any number that has fewer digits than this. */
+const LONG_NUMBER = /[\d.]{16}|\d[eE]\d{3}/
+
+/** A record that its struct cannot hold completely, such as one with an undeclared property, is read without a schema. */
+export function jsonSchemaReader(source: SchemaSource, { isNative, replacesNull }: FormatOptions): FormatReader {
+  const root = parseJson(source.text)
+  if (!root.ok) throw new NoConnectSchema()
+  const readerOf = jsonReaders({ replacesNull, isLossless: true })
+  const schema = new JsonSchemaMapper(root.value, isNative, readerOf).map(root.value)
+  const read = readerOf(schema)
+  let hasDecimals = false
+  return (payload) => {
+    const bytes = bufferOf(payload.bytes)
+    const text = bytes.toString()
+    if (!hasDecimals && !LONG_NUMBER.test(text) && isUtf8(bytes))
+      try {
+        return { schema, value: read(JSON.parse(text)) }
+      } catch (error) {
+        if (error instanceof RoundedNumber) hasDecimals = true
+        else if (!(error instanceof RecordError || error instanceof SyntaxError)) throw error
+      }
+    const json = parseBytes(bytes)
+    try {
+      return { schema, value: read(withExactNumbers(json)) }
+    } catch (error) {
+      if (error instanceof RecordError) return { schema: null, value: json }
+      throw error
+    }
+  }
+}

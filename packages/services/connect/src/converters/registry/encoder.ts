@@ -1,0 +1,52 @@
+import { framePayload, type SchemaType } from '@gregor/schemas'
+import { RecordError, type Schema } from '../../kit/index.ts'
+import type { Converter, Part } from '../converter.ts'
+import { ask, type Call } from './calls.ts'
+import type { FormatOptions, FormatWriter } from './format.ts'
+
+export interface EncoderOptions extends FormatOptions {
+  readonly part: Part
+  /** The class name of a subject name strategy. */
+  readonly strategy: string
+  readonly normalize: boolean
+  readonly mayRegister: boolean
+}
+
+interface Registered {
+  readonly writer: FormatWriter
+  readonly idOfTopic: Map<string, number>
+}
+
+function subjectOf(topic: string, recordName: string | undefined, { strategy, part }: EncoderOptions): string {
+  if (strategy.endsWith('.TopicNameStrategy')) return `${topic}-${part}`
+  if (recordName === undefined)
+    throw new RecordError(`The subject name strategy needs a named struct, but the ${part} is not one.`)
+  return strategy.endsWith('.RecordNameStrategy') ? recordName : `${topic}-${recordName}`
+}
+
+export function registryEncoder(schemaType: SchemaType, options: EncoderOptions, call: Call): Converter['encode'] {
+  const registered = new WeakMap<Schema, Registered>()
+  async function register(topic: string, schema: Schema): Promise<void> {
+    // Only connectors that use the registry load its libraries.
+    const { formats } = await import('./formats.ts')
+    const entry = registered.get(schema) ?? {
+      writer: formats[schemaType].writer(schema, options),
+      idOfTopic: new Map()
+    }
+    registered.set(schema, entry)
+    const { normalize, mayRegister } = options
+    const subject = subjectOf(topic, entry.writer.recordName, options)
+    const registration = { subject, schemaType, schema: entry.writer.text, normalize, mayRegister }
+    entry.idOfTopic.set(topic, await ask(call, 'connect.schemaId', registration))
+  }
+  const encode: Converter['encode'] = (topic, schema, value) => {
+    if (value === null) return null
+    if (schema === null)
+      throw new RecordError(`The ${options.part} has no schema that could be registered. Use the converter json.`)
+    const entry = registered.get(schema)
+    const id = entry?.idOfTopic.get(topic)
+    if (id === undefined) return register(topic, schema).then(() => encode(topic, schema, value))
+    return framePayload(id, entry!.writer.write(value))
+  }
+  return encode
+}

@@ -1,0 +1,53 @@
+import type { Payload, SchemaSource } from '@gregor/schemas'
+import { RecordError, type Schema, type Value } from '../../kit/index.ts'
+import type { TypedValue } from '../../values/index.ts'
+
+export interface FormatOptions {
+  /** Set under a short name. Types that Confluent's converters would truncate or wrap then keep their meaning. */
+  readonly isNative: boolean
+  readonly replacesNull: boolean
+  readonly scrubsNames: boolean
+  readonly hasNumericDecimals: boolean
+  /** Protobuf only: whether optional fields get the label `optional`, which distinguishes null from zero. */
+  readonly marksOptional: boolean
+}
+
+export interface FormatWriter {
+  readonly text: string
+  readonly recordName: string | undefined
+  readonly write: (value: Value) => Payload
+}
+
+export type FormatReader = (payload: Payload) => TypedValue
+
+/** Maps between Kafka Connect's schemas and those of one format in the way that Confluent's converters do. */
+export interface Format {
+  writer(schema: Schema, options: FormatOptions): FormatWriter
+  reader(source: SchemaSource, options: FormatOptions): FormatReader
+}
+
+/** Kafka Connect's schemas cannot express this schema. Its records are then read as JSON without a schema. */
+export class NoConnectSchema extends Error {}
+
+/** Stops the mapping of a schema that is recursive, or that uses its types in so many places that it becomes huge. */
+export function expansionLimit(): <Result>(expand: () => Result) => Result {
+  let [depthLeft, typesLeft] = [32, 10_000]
+  return (expand) => {
+    if (--depthLeft < 0 || --typesLeft < 0) throw new NoConnectSchema()
+    const result = expand()
+    depthLeft++
+    return result
+  }
+}
+
+/** Returns a name that Avro and Protobuf accept. */
+export function validName(name: string, { scrubsNames }: FormatOptions): string {
+  if (/^[A-Za-z_]\w*$/.test(name)) return name
+  if (!scrubsNames || name === '')
+    throw new RecordError(
+      `The converter's format does not allow the name "${name}". Set the converter's scrub.invalid.names to true.`
+    )
+  // Confluent's converters encode the name as a form field first.
+  const encoded = new URLSearchParams({ n: name }).toString().slice(2)
+  return encoded.replace(/^(?=\d)/, 'x').replaceAll(/\W/g, '_')
+}
