@@ -1,6 +1,6 @@
-import type { TopicPartition } from '@gregor/client'
 import { openFormat } from '../../formats/write/index.ts'
 import {
+  type AssignedPartition,
   type KafkaOffset,
   RecordError,
   type SinkBatch,
@@ -39,10 +39,7 @@ export class FileWriter implements SinkWriter {
     this.#openTarget = openTarget
   }
 
-  async assign(
-    partitions: readonly (TopicPartition & { topicId?: string })[],
-    committed: readonly KafkaOffset[]
-  ): Promise<KafkaOffset[]> {
+  async assign(partitions: readonly AssignedPartition[], committed: readonly KafkaOffset[]): Promise<KafkaOffset[]> {
     const { id, state, clock } = this.#context
     const groupOffsets = new Map(committed.map((it) => [keyOf(it), it.offset]))
     const positions: KafkaOffset[] = []
@@ -140,7 +137,7 @@ export class FileWriter implements SinkWriter {
       while (waiting.length > 0 && !this.#context.stopping.aborted) {
         const group = waiting.splice(0, SETS_PER_COMMIT)
         const sets = group.map(({ closed }) => closed[0]!)
-        const paths = await publish(sets, this.#context.state, () => this.#connect())
+        const paths = await publish(sets, this.#parts.spool.tag, this.#context.state, () => this.#connect())
         this.#figures.filesWritten += paths.length
         this.#figures.lastFile = paths.at(-1) ?? this.#figures.lastFile
         for (const partition of group) {

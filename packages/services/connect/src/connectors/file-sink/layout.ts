@@ -78,7 +78,7 @@ function safeName(text: string): string {
   // The round trip replaces unpaired surrogates, which a URL cannot contain.
   const name = Buffer.from(text)
     .toString()
-    .replaceAll(/[/\\\p{Cc}\ufffe\uffff]|^\.(?=\.?$)/gu, (char) => (char === '.' ? '%2E' : encodeURIComponent(char)))
+    .replaceAll(/[/\\\p{Cc}\ufffd-\uffff]|^\.(?=\.?$)/gu, (char) => (char === '.' ? '%2E' : encodeURIComponent(char)))
   if (name !== '' && Buffer.byteLength(name) <= NAME_BYTES_MAX) return name
   throw new RecordError(`The record's directory name must have between 1 and ${NAME_BYTES_MAX} bytes.`)
 }

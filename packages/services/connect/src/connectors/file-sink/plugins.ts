@@ -1,15 +1,31 @@
 import type { Config, Plugin, Sink } from '../../kit/index.ts'
+import { brokerOfTransport, checkTransport, transportKeys } from '../../transports/keys.ts'
 import { checkConfluent, confluentKeys, confluentSettings, confluentTuningKeys } from './confluent-keys.ts'
 import { checkFiles, fileKeys, fileSettings } from './keys.ts'
 import { checkS3, s3Keys } from './s3-keys.ts'
 import type { SinkSettings } from './settings.ts'
 
 async function loadS3(settingsOf: (config: Config) => SinkSettings): Promise<Sink> {
-  const [{ fileSink }, { s3Target }] = await Promise.all([import('./io/sink.ts'), import('./io/s3-target.ts')])
-  return fileSink(settingsOf, s3Target)
+  const [{ fileSink }, { openS3Target }] = await Promise.all([import('./io/sink.ts'), import('./io/s3-target.ts')])
+  return fileSink(settingsOf, openS3Target)
 }
 
 export const fileSinkPlugins: readonly Plugin[] = [
+  {
+    name: 'file-sink',
+    type: 'sink',
+    doc: 'Writes topics to a local directory, or to an SFTP or FTP server, as JSON lines, CSV, Avro or Parquet, exactly once.',
+    keys: [...transportKeys, ...fileKeys('json')],
+    check: (config) => [...checkTransport(config), ...checkFiles(config)],
+    brokerOf: brokerOfTransport,
+    async load() {
+      const [{ fileSink }, { openDirectoryTarget }] = await Promise.all([
+        import('./io/sink.ts'),
+        import('./directory-target.ts')
+      ])
+      return fileSink(fileSettings, openDirectoryTarget)
+    }
+  },
   {
     name: 's3-sink',
     type: 'sink',

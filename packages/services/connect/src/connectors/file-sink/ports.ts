@@ -14,8 +14,13 @@ export interface Target {
   /** Returns undefined if the file does not exist. */
   sizeOf(path: string): Promise<number | undefined>
   read(path: string, sizeBytes: number): AsyncIterable<Uint8Array>
-  /** Makes the whole file appear at once. Returns false, and changes nothing, if the file already exists. */
-  create(path: string, file: EncodedFile): Promise<boolean>
+  /**
+   * Makes the whole file appear at once. Returns false, and changes nothing, if the file already exists. `tag` becomes
+   * part of the temporary name, if the target needs one.
+   */
+  create(path: string, file: EncodedFile, tag: string): Promise<boolean>
+  /** Removes what an interrupted `create` has left behind. */
+  discard?(path: string, tag: string): Promise<void>
   close(): Promise<void>
 }
 
@@ -30,6 +35,8 @@ export interface Chunk {
 
 /** Holds the rows of open files on the local disk. Nothing in it outlives the task. */
 export interface Spool {
+  /** Random, so it differs between a task and its successor. */
+  readonly tag: string
   create(): SpoolFile
   /** Moves appended chunks to the disk if they take too much memory. */
   relieve(): Promise<void>

@@ -17,6 +17,8 @@ export interface Plan {
   /** The offset after the planned records. */
   readonly end: number
   readonly format: FormatSettings
+  /** Identifies the temporary files of the task that committed the plan. */
+  readonly tag: string
   readonly files: readonly PlannedFile[]
 }
 

@@ -26,20 +26,21 @@ const checksumOf = (file: Pick<EncodedFile, 'sizeBytes' | 'crc32c'>): string => 
  */
 export async function publish(
   closed: readonly ClosedSet[],
+  tag: string,
   state: SinkContext['state'],
   connect: () => Promise<Target>
 ): Promise<string[]> {
   const plans = new Map<string, string>()
   const uploads: Upload[] = []
   for (const { key, owner, set, end } of closed) {
-    plans.set(key, printProgress({ owner, next: set.first, plan: await encode(set, end, uploads) }))
+    plans.set(key, printProgress({ owner, next: set.first, plan: { ...(await encode(set, uploads)), end, tag } }))
   }
   // Connecting first keeps a plan from being fixed, with the current config, for a target that is down.
   const target = await connect()
   await state.put(plans)
   await eachAtOnce(target, uploads, async ({ file, encoded }) => {
     // Looking first also protects other people's files in a store that ignores If-None-Match.
-    if ((await isWritten(target, file)) || (await target.create(file.path, encoded))) return
+    if ((await isWritten(target, file)) || (await target.create(file.path, encoded, tag))) return
     if (!(await isWritten(target, file))) throw new Error(`The file ${file.path} was removed while it was written.`)
   })
   await state.put(new Map(closed.map(({ key, owner, end }) => [key, printProgress({ owner, next: end })])))
@@ -47,7 +48,7 @@ export async function publish(
   return uploads.map(({ file }) => file.path)
 }
 
-async function encode(set: FileSet, end: number, uploads: Upload[]): Promise<Plan> {
+async function encode(set: FileSet, uploads: Upload[]): Promise<Pick<Plan, 'format' | 'files'>> {
   const files = new Map(set.plan?.files.map((file) => [file.path, file]))
   for (const open of set.files.values()) {
     const { encoded, starts } = await open.encode(set.format)
@@ -56,12 +57,14 @@ async function encode(set: FileSet, end: number, uploads: Upload[]): Promise<Pla
     files.set(file.path, file)
     uploads.push({ file, encoded })
   }
-  return { end, format: set.formatSettings, files: [...files.values()] }
+  return { format: set.formatSettings, files: [...files.values()] }
 }
 
+/** Cleans up after the task that committed the plan, and returns the files that it did not write. */
 export async function missingFiles(target: Target, plan: Plan): Promise<Set<PlannedFile>> {
   const missing = new Set<PlannedFile>()
   await eachAtOnce(target, plan.files, async (file) => {
+    await target.discard?.(file.path, plan.tag)
     if (!(await isWritten(target, file))) missing.add(file)
   })
   return missing

@@ -21,6 +21,7 @@ export async function openDiskSpool(parent: string): Promise<Spool> {
   const unsaved = new Set<DiskFile>()
   let count = 0
   return {
+    tag: directory.slice(-6),
     create: () => new DiskFile(join(directory, String(count++)), unsaved),
     async relieve() {
       let bytes = 0

@@ -1,10 +1,10 @@
 import { asError } from '@gregor/base'
-import { BucketError, ConditionRefusedError } from '@gregor/tier/bucket'
+import { BucketError, type BucketFault, ConditionRefusedError } from '@gregor/tier/bucket'
 import { openS3Bucket } from '@gregor/tier/io/s3-bucket'
 import type { ConnectorContext } from '../../../kit/index.ts'
+import { SettingError } from '../../../transports/index.ts'
 import type { Target } from '../ports.ts'
 import { prefixOf } from '../s3-keys.ts'
-import type { TargetKind } from './sink.ts'
 
 const TIMEOUT_MS = 30_000
 const READ_BYTES = 4 * 1024 * 1024
@@ -24,15 +24,19 @@ const rewordings: readonly (readonly [string, string])[] = [
   ['gregor.tier.access.key.id', 'aws.access.key.id']
 ]
 
+const keysOfFaults: Partial<Record<BucketFault, string>> = {
+  forbidden: 'aws.access.key.id',
+  'no-bucket': 's3.bucket.name'
+}
+
 function reworded(error: unknown): never {
   if (!(error instanceof BucketError)) throw asError(error)
   const message = rewordings.reduce((text, [from, to]) => text.replaceAll(from, to), error.message)
-  throw new Error(`${message.replace(/^the /, 'The ')}.`)
+  throw new SettingError(keysOfFaults[error.fault] ?? 'store.url', `${message.replace(/^the /, 'The ')}.`)
 }
 
-export const s3Target: TargetKind = { keyOf: () => 's3.bucket.name', open }
-
-async function open({ config, guard }: ConnectorContext): Promise<Target> {
+/** Fails if the bucket cannot be listed. */
+export async function openS3Target({ config, guard }: ConnectorContext): Promise<Target> {
   const region = config.optional('s3.region')
   const pathStyle = 's3.path.style.access.enabled'
   const domain = region?.startsWith('cn-') ? 'amazonaws.com.cn' : 'amazonaws.com'
