@@ -39,6 +39,11 @@ test('runs a script from standard input until a statement fails', async () => {
   })
 })
 
+test.each(['-- the total\nSELECT 1 AS n', '--n=1\nSELECT 1 AS n'])('runs the argument %j', async (script) => {
+  const outcome = await run(gregor, ['sql', script, '--csv'], { environment })
+  expect(outcome).toEqual({ code: 0, stdout: 'n\n1\n', stderr: '' })
+})
+
 test('ends quietly when its output is closed', async () => {
   const pipeline = `set -o pipefail; '${gregor}' sql --csv 'FROM range(1000000000)' | head -2`
   expect(await run('bash', ['-c', pipeline], { environment })).toEqual({ code: 0, stdout: 'range\n0\n', stderr: '' })

@@ -3,6 +3,7 @@ import { type IncomingMessage, request as send } from 'node:http'
 import { text } from 'node:stream/consumers'
 import type { AdminRequest, AdminResponse } from '@gregor/admin'
 import { addressText, asError, plainAddress } from '@gregor/base'
+import { duration } from '@gregor/base/format'
 import { type Address, type DialOptions, KafkaError, openSocket, type SaslLogin } from '@gregor/client'
 import type { StreamedResponse } from '../terminal-session.ts'
 
@@ -65,7 +66,9 @@ async function open(
     return response.once('close', () => socket.destroy())
   } catch (cause) {
     socket.destroy()
-    throw new KafkaError(asError(cause).message, { cause })
+    const { message, cause: reason } = asError(cause)
+    const isLate = (reason as Error | undefined)?.name === 'TimeoutError'
+    throw new KafkaError(isLate ? `timed out after ${duration(timeoutMs)}` : message, { cause })
   }
 }
 

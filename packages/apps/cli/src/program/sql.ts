@@ -6,7 +6,7 @@ export function addSql(program: Command): void {
     'after',
     '\nrun is the default, as in gregor sql "SHOW TABLES". gregor sql run --help lists its options.'
   )
-  clusterCommand(
+  const run = clusterCommand(
     sql,
     'run',
     'run SQL statements, or open a prompt; with --json, print one JSON object per row. Stops at the first statement that fails',
@@ -19,13 +19,14 @@ export function addSql(program: Command): void {
     .addOption(adminOption())
     .action(
       clusterAction(async () => {
-        const [{ sql: run }, { sqlTerminal }] = await Promise.all([
+        const [{ sql: runSql }, { sqlTerminal }] = await Promise.all([
           import('../commands/sql/sql.ts'),
           import('../io/sql-terminal.ts')
         ])
-        return run.bind(undefined, sqlTerminal())
+        return runSql.bind(undefined, sqlTerminal())
       })
     )
+  acceptLeadingComment(run)
   clusterCommand(sql, 'flink', 'print a continuous query as Flink SQL, or hand it over to Apache Flink')
     .argument('<name>', 'the continuous query; with --select, the output topic')
     .option('--gateway <url>', "pause the query, and submit the job to Flink's SQL gateway at this URL")
@@ -42,4 +43,10 @@ export function addSql(program: Command): void {
         return flink.bind(undefined, flinkGateway)
       })
     )
+}
+
+/** Commander reads every word that starts with `--` as an option. A leading space makes it an argument. */
+function acceptLeadingComment(command: Command): void {
+  const parse = command.parseOptions.bind(command)
+  command.parseOptions = (words) => parse(words.map((word) => (/^--(?:[^=]*\s|.*\n)/.test(word) ? ` ${word}` : word)))
 }

@@ -3,7 +3,7 @@ import { addressText } from '@gregor/base'
 import { KafkaError } from '@gregor/client'
 import { type Reply, repliesOf } from '@gregor/sql/client'
 import { CommandError } from '../../errors.ts'
-import type { StreamedResponse, TerminalSession } from '../../terminal-session.ts'
+import type { TerminalSession } from '../../terminal-session.ts'
 import { findAdminServer } from '../admin-server.ts'
 
 export interface RunOptions {
@@ -22,23 +22,65 @@ export class SqlClient {
   }
 
   /** The last reply is `end` or `error`. Throws if no broker responds. */
-  async *run(sql: string, options: RunOptions): AsyncGenerator<readonly Reply[]> {
-    const { status, chunks } = await this.#send(sql, options)
-    yield* repliesOf(status, chunks)
-  }
-
-  async #send(sql: string, { follow = false, signal }: RunOptions): Promise<StreamedResponse> {
+  async *run(sql: string, { follow = false, signal }: RunOptions): AsyncGenerator<readonly Reply[]> {
     const server = (this.#server ??= await findAdminServer(this.#session, 'the SQL service'))
     const url = follow ? '/v1/sql?follow=true' : '/v1/sql'
     const headers = { 'content-type': 'application/json' }
     const request = { method: 'POST', url, headers, body: JSON.stringify({ sql }), needsLogin: true } as const
+    const watch = new BrokerWatch(this.#session, server)
     try {
-      return await this.#session.httpStream(server, request, signal)
-    } catch (cause) {
+      const { status, chunks } = await this.#session.httpStream(server, request, AbortSignal.any([signal, watch.lost]))
+      for await (const replies of repliesOf(status, chunks)) {
+        watch.lost.throwIfAborted()
+        watch.noteResponse()
+        yield replies
+      }
+    } catch (error) {
+      const cause: unknown = watch.lost.aborted ? watch.lost.reason : error
       if (!(cause instanceof KafkaError)) throw cause
       // A prompt may outlive its broker, so the next statement looks for another one.
       this.#server = undefined
       throw new CommandError(`the SQL service at ${addressText(server)} did not respond: ${cause.message}`, { cause })
+    } finally {
+      watch.stop()
+    }
+  }
+}
+
+const PROBE_INTERVAL_MS = 2000
+
+/**
+ * A statement may send nothing for minutes, so its response cannot have a timeout. While the response is silent, this
+ * class sends short requests to the same broker, and those have the usual timeout.
+ */
+class BrokerWatch {
+  readonly #lost = new AbortController()
+  readonly #stopped = new AbortController()
+  #responses = 0
+  /** Aborts with the error of a request to which the broker did not respond. */
+  readonly lost = this.#lost.signal
+
+  constructor(session: TerminalSession, server: AdminServer) {
+    void this.#watch(session, server)
+  }
+
+  noteResponse(): void {
+    this.#responses++
+  }
+
+  stop(): void {
+    this.#stopped.abort()
+  }
+
+  async #watch(session: TerminalSession, server: AdminServer): Promise<void> {
+    const { signal } = this.#stopped
+    while (!signal.aborted && !this.lost.aborted) {
+      const before = this.#responses
+      await session.pause(PROBE_INTERVAL_MS, signal)
+      if (signal.aborted || this.#responses > before) continue
+      await session.http(server, { url: '/v1/metadata/id', needsLogin: true }).catch((error: unknown) => {
+        if (this.#responses === before) this.#lost.abort(error)
+      })
     }
   }
 }

@@ -3,10 +3,11 @@ import { once } from 'node:events'
 import { createServer, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { json } from 'node:stream/consumers'
+import { setTimeout as wait } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { sql, type SqlOptions } from '../../../src/commands/sql/sql.ts'
 import type { Prompt, PromptOptions, SqlTerminal } from '../../../src/commands/sql/terminal.ts'
-import { adminHttpStream } from '../../../src/io/admin-http.ts'
+import { adminHttp, adminHttpStream } from '../../../src/io/admin-http.ts'
 import type { TerminalSession } from '../../../src/terminal-session.ts'
 
 const head = (types: Record<string, string>, key?: string[]): string =>
@@ -21,6 +22,7 @@ const oneRow = lines(head({ n: 'INTEGER' }), '{"row":[1]}')
 const rejected = '{"progress":{"rejectedRecords":2,"lastRejection":"offset 7 of t-0: late"}}'
 
 let endlessClosed: Promise<unknown>
+let finishSlow: (() => unknown) | undefined
 const responses: Record<string, (response: ServerResponse) => unknown> = {
   one: (response) => response.end(oneRow + lines(end())),
   values: (response) =>
@@ -37,6 +39,9 @@ const responses: Record<string, (response: ServerResponse) => unknown> = {
     response.writeHead(400).end(lines('{"error":{"kind":"syntax","message":"Syntax error.","line":2,"column":7}}')),
   'CREATE STREAM s': (response) => response.end(lines(end({ message: 'Created the stream s.' }))),
   login: (response) => response.writeHead(401).end('{"error_code":40101,"message":"Log in."}'),
+  silent: () => {},
+  stalled: (response) => response.write(oneRow),
+  slow: (response) => (finishSlow = () => response.end(oneRow + lines(end()))),
   unfinished: (response) => response.end(oneRow),
   broken: (response) => response.write(`${oneRow}{"row":[2`, () => response.destroy()),
   endless(response) {
@@ -47,6 +52,7 @@ const responses: Record<string, (response: ServerResponse) => unknown> = {
 }
 const received: string[] = []
 const server = createServer((request, response) => {
+  if (request.method === 'GET') return
   void json(request).then((body) => {
     const { sql: text } = body as { sql: string }
     received.push(request.url!.endsWith('follow=true') ? `follow ${text}` : text)
@@ -59,6 +65,8 @@ afterAll(() => void server.close())
 interface Scene {
   readonly terminal?: Partial<SqlTerminal>
   readonly isTerminal?: boolean
+  /** Handles the requests that check whether the broker still responds. */
+  readonly probe?: TerminalSession['http']
   readonly onPrint?: (stop: () => void) => void
 }
 
@@ -69,7 +77,12 @@ async function run(script: string | undefined, options: SqlOptions = {}, scene: 
   const session: Partial<TerminalSession> = {
     cluster: { metadata: async () => ({ clusterId: 'c', topics: [] }) } as never,
     adminAddress: { host: '127.0.0.1', port: (server.address() as AddressInfo).port },
-    http: async () => ({ status: 200, text: '{"scope":{"clusters":{"kafka-cluster":"c"}}}' }),
+    http: async (...call) =>
+      (received.length > 0 ? scene.probe?.(...call) : undefined) ?? {
+        status: 200,
+        text: '{"scope":{"clusters":{"kafka-cluster":"c"}}}'
+      },
+    pause: (_, signal) => wait(10, undefined, { signal }).catch(() => {}),
     httpStream: (...call) => adminHttpStream({ timeoutMs: 30_000 }, ...call),
     stopping: stopping.signal,
     terminal: scene.isTerminal ?? false,
@@ -181,4 +194,22 @@ test('the prompt joins lines, and continues after an error, a cancelled query an
   expect(labels.join(' ')).toBe('sql> ...> sql> sql> ...> sql> sql>')
   expect(history.filter(Boolean)).toEqual(['SELECT FORM t;', 'endless;', 'one;'])
   expect(received.at(-1)).toBe('one')
+})
+
+describe('a broker that sends nothing', () => {
+  const probe: Scene['probe'] = (...call) => adminHttp({ timeoutMs: 200 }, ...call)
+
+  test.each(['silent', 'stalled'])('fails the statement after the timeout if it is frozen: %s', async (script) => {
+    const { error } = await run(script, {}, { probe })
+    expect(error).toMatch(/^the SQL service at 127.0.0.1:\d+ did not respond: timed out after 200 ms$/)
+  })
+
+  test('may take any time for a statement while it responds to other requests', async () => {
+    let probes = 0
+    const respond = async () => {
+      if (++probes === 3) finishSlow!()
+      return { status: 200, text: '' }
+    }
+    expect(await run('slow', { csv: true }, { probe: respond })).toEqual({ stdout: 'n\n1\n', stderr: '' })
+  })
 })
