@@ -4,6 +4,7 @@ import { addBalance } from './balance.ts'
 import { addBrokers } from './brokers.ts'
 import { addCompletion } from './completion.ts'
 import { addConfigs } from './configs.ts'
+import { addConnectors } from './connectors.ts'
 import { addConsume } from './consume.ts'
 import { defaultCommand } from './default-command.ts'
 import { addExport } from './export.ts'
@@ -40,6 +41,7 @@ export function addOperatorCommands(program: Command): void {
   addExport(program)
   addSql(program)
   addJobs(program)
+  addConnectors(program)
   addSchemas(program)
   addQueue(program)
   addWhy(program)

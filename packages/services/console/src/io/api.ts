@@ -14,7 +14,7 @@ export class ApiError extends Error {
 export const changes = signal(0)
 
 /** The URL is relative, so that it works behind a proxy with any path prefix. */
-export const apiUrl = (path: string): string => (path.startsWith('/admin/v1/') ? `..${path}` : `api/${path}`)
+export const apiUrl = (path: string): string => (path.startsWith('/') ? `..${path}` : `api/${path}`)
 
 /** Returns the response, whatever its status is. Throws an ApiError if there is no response. */
 function send(method: string, path: string, body?: unknown, abort?: AbortSignal): Promise<Response> {
@@ -49,7 +49,7 @@ const change =
   <Body = void>(path: string, body?: unknown): Promise<Body> =>
     call<Body>(method, path, body).finally(() => changes.value++)
 
-/** A path either starts with `/admin/v1/`, or is relative to `/console/api/`. */
+/** A path either starts with `/admin/v1/` or `/connect/`, or is relative to `/console/api/`. */
 export const api = {
   send,
   open,

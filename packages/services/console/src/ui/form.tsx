@@ -12,10 +12,13 @@ export interface FormProps extends Pick<ButtonProps, 'changes' | 'denied' | 'off
   /** If this throws, the form shows the error and keeps the user's input. */
   readonly onAct: () => unknown
   readonly onCancel?: () => void
+  /** Further buttons, which are shown before the one that submits. */
+  readonly beside?: ComponentChildren
   readonly children?: ComponentChildren
 }
 
-export function Form({ act, danger = false, onAct, onCancel, children, disabled = false, ...button }: FormProps) {
+export function Form(props: FormProps) {
+  const { act, danger = false, onAct, onCancel, beside, children, disabled = false, ...button } = props
   const isBusy = useSignal(false)
   const failure = useSignal<string | undefined>(undefined)
   async function submit(event: Event): Promise<void> {
@@ -37,6 +40,7 @@ export function Form({ act, danger = false, onAct, onCancel, children, disabled 
       {failure.value !== undefined && <Message tone="bad" value={failure.value} />}
       <div class="actions">
         {onCancel && <Button onClick={onCancel}>Cancel</Button>}
+        {beside}
         <Button {...button} submit kind={danger ? 'danger' : 'primary'} disabled={disabled || isBusy.value}>
           <Text value={act} />
         </Button>

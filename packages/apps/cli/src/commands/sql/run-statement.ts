@@ -8,6 +8,7 @@ import {
   type Reply,
   type Row
 } from '@gregor/sql/client'
+import { printableLines } from '../../format/printable-lines.ts'
 import type { TerminalSession } from '../../terminal-session.ts'
 import { csvLayout, jsonLayout, type Layout, tableLayout } from './layouts.ts'
 import type { RunOptions, SqlClient } from './sql-client.ts'
@@ -19,9 +20,6 @@ export interface SqlContext {
   readonly client: SqlClient
   readonly format: 'table' | 'csv' | 'json'
 }
-
-/** Escapes the control characters in a message, which may quote a record, but keeps its line breaks. */
-export const printableLines = (message: string): string => message.split('\n').map(printable).join('\n')
 
 /** Runs a statement, and prints its rows as they arrive. */
 export async function runStatement(

@@ -19,7 +19,7 @@ export const pages: Pages = { '/jobs': Jobs, '/jobs/:job': JobPage }
 const columns: readonly Column<JobStatus>[] = [
   {
     title: 'Name',
-    cell: ({ name }) => <TextLink href={path`#/jobs/${name}`} value={name} />,
+    cell: ({ name, kind }) => <TextLink href={path`#/${kind === 'connector' ? 'connectors' : 'jobs'}/${name}`} value={name} />,
     sortBy: ({ name }) => name
   },
   {
@@ -54,12 +54,12 @@ function Jobs() {
     <Empty title="There are no jobs">
       <p>
         To start one, run <code>CREATE STREAM</code> or <code>CREATE MATERIALIZED VIEW</code> on the{' '}
-        <a href="#/sql">SQL page</a>.
+        <a href="#/sql">SQL page</a>, or create a <a href="#/connectors">connector</a>.
       </p>
     </Empty>
   )
   return (
-    <Page title="Jobs" summary="The continuous queries that the brokers run.">
+    <Page title="Jobs" summary="The continuous queries and connectors that the brokers run.">
       <Loaded resource={resource}>
         {({ jobs }) => <Table label="Jobs" columns={columns} rows={jobs} rowKey={({ name }) => name} empty={empty} />}
       </Loaded>

@@ -1,10 +1,10 @@
+import { useEffect } from 'preact/hooks'
 import type { JobStatus } from '@gregor/admin/jobs'
 import type { JobPermissions } from '@gregor/console-api/responses'
 import {
   ActDialog,
   api,
   Button,
-  Callout,
   countText,
   DialogButton,
   Facts,
@@ -16,7 +16,6 @@ import {
   type PageProps,
   path,
   Section,
-  Sentence,
   session,
   sizeText,
   Text,
@@ -26,13 +25,17 @@ import {
   useResource,
   withQuery
 } from '../../ui/index.ts'
-import { Broker, Lag, Rejected, State, StateSize } from './parts.tsx'
+import { Broker, Lag, LastError, Rejected, State, StateSize } from './parts.tsx'
 
 const jobPath = (name: string): string => path`/admin/v1/jobs/${name}`
 
 export function JobPage({ params: { job: name } }: PageProps<'job'>) {
   const resource = useResource<JobStatus>(jobPath(name))
   const parent = { label: 'Jobs', href: '#/jobs' }
+  const isConnector = resource.data?.kind === 'connector'
+  useEffect(() => {
+    if (isConnector) navigate(path`#/connectors/${name}`, { replace: true })
+  }, [isConnector])
   return (
     <Page title={name} parent={parent} actions={resource.data && <Actions job={resource.data} />}>
       <Loaded resource={resource}>{(job) => <Details job={job} />}</Loaded>
@@ -61,12 +64,7 @@ function Details({ job }: { readonly job: JobStatus }) {
   return (
     <>
       <Facts facts={facts} />
-      {job.error !== null && (
-        <Callout tone={job.state === 'failed' ? 'bad' : 'warn'}>
-          <strong>{job.state === 'running' ? 'Running again after this error:' : 'Last error:'}</strong>{' '}
-          <Sentence value={job.error} />
-        </Callout>
-      )}
+      <LastError job={job} />
       {select !== undefined && (
         <Section
           title={kind === 'view' ? 'Materialized view' : 'Stream'}

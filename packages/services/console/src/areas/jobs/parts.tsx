@@ -1,9 +1,10 @@
 import type { JobStatus } from '@gregor/admin/jobs'
 import { capitalized } from '@gregor/base/format'
-import { countText, Dash, path, sizeText, Status, type Tone } from '../../ui/index.ts'
+import { Callout, countText, Dash, path, Sentence, sizeText, Status, type Tone } from '../../ui/index.ts'
 
+/** The status of a connector has these fields too. */
 interface Props {
-  readonly job: JobStatus
+  readonly job: Pick<JobStatus, 'state' | 'broker' | 'lag' | 'error' | 'details'>
 }
 
 const tones: Readonly<Record<JobStatus['state'], Tone>> = {
@@ -18,7 +19,7 @@ const tones: Readonly<Record<JobStatus['state'], Tone>> = {
 }
 
 /** Returns one of the figures that the job's task reports while it runs. */
-export function figureOf({ details }: JobStatus, name: string): number | undefined {
+export function figureOf({ details }: Props['job'], name: string): number | undefined {
   const value = details[name]
   return typeof value === 'number' ? value : undefined
 }
@@ -43,8 +44,18 @@ export function StateSize({ job }: Props) {
   return bytes === undefined ? <Dash /> : <>{sizeText(bytes)}</>
 }
 
-export function Rejected({ job }: Props) {
+export function Rejected({ job }: { readonly job: JobStatus }) {
   const records = figureOf(job, 'rejectedRecords')
   if (records === undefined) return <Dash />
   return records === 0 ? <>0</> : <a href={path`#/topics/${`${job.name}.rejected`}`}>{countText(records)}</a>
+}
+
+export function LastError({ job: { state, error } }: Props) {
+  if (error === null) return null
+  return (
+    <Callout tone={state === 'failed' ? 'bad' : 'warn'}>
+      <strong>{state === 'running' ? 'Running again after this error:' : 'Last error:'}</strong>{' '}
+      <Sentence value={error} />
+    </Callout>
+  )
 }

@@ -98,6 +98,8 @@ function linkOf(subject: ClusterFinding['subjects'][number]): { href: string; wo
     }
     case 'group':
       return { href: path`#/groups/${subject.group}`, words: subject.group }
+    case 'connector':
+      return { href: path`#/connectors/${subject.connector}`, words: subject.connector }
     case 'link':
       return { href: '#/links', words: `link ${subject.link}` }
     case 'broker':

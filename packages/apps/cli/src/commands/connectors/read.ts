@@ -1,0 +1,82 @@
+import type { Session } from '@gregor/admin'
+import type { ConnectorInfo, ExpandedConnectors, PluginInfo, Validation } from '@gregor/admin/connect'
+import { sizeText } from '@gregor/base'
+import { printable } from '@gregor/base/format'
+import { resultText } from '../../format/result-text.ts'
+import { bullets, table } from '../../format/table.ts'
+import type { Report } from '../../report.ts'
+import { type ClientOptions, ConnectClient, connectorPath } from './connect-client.ts'
+
+export async function list(session: Session, options: ClientOptions): Promise<Report> {
+  const byName = await new ConnectClient(session, options).call<ExpandedConnectors>('GET', '/connectors?expand=status')
+  const connectors = Object.keys(byName)
+    .toSorted()
+    .map((name) => byName[name]!.status)
+  const json = { connectors }
+  if (connectors.length === 0)
+    return { json, text: 'no connectors were found; `gregor connectors plugins` lists the available classes' }
+  const rows = connectors.map(({ name, type, gregor }) => {
+    const { state, broker, lag, restarts } = gregor
+    return [name, type, gregor.class, state, broker, lag, restarts]
+  })
+  const errors = connectors
+    .filter(({ gregor: { state } }) => state === 'failed' || state === 'unknown')
+    .map(({ name, gregor }) => printable(`${name}: ${gregor.error}`))
+  const heads = ['connector', 'type', 'class', 'state', 'broker', 'lag', 'restarts']
+  return { json, text: [table(heads, rows), ...bullets(errors)].join('\n') }
+}
+
+/** The JSON form has `name` and `config`, so `create --file` and `update --file` accept it. */
+export async function describe(session: Session, name: string, options: ClientOptions): Promise<Report> {
+  const client = new ConnectClient(session, options)
+  const status = await client.status(name)
+  const [{ config }, used] = await Promise.all([
+    client.call<ConnectorInfo>('GET', connectorPath(name)),
+    client.call<Record<string, { topics: string[] }>>('GET', `${connectorPath(name)}/topics`)
+  ])
+  const topics = used[name]?.topics ?? []
+  const { state, broker, lag, restarts, owner, error, memoryBytes, details } = status.gregor
+  const facts = resultText({
+    name,
+    type: status.type,
+    state,
+    broker,
+    lag,
+    restarts,
+    owner,
+    'last error': error,
+    memory: memoryBytes === null ? null : sizeText(memoryBytes),
+    tasks: status.tasks.map((task) => `${task.id} ${task.state.toLowerCase()}`).join(', ') || null,
+    topics,
+    details
+  })
+  const settings = Object.keys(config)
+    .toSorted()
+    .map((key) => printable(`  ${key}=${config[key]}`))
+  return { json: { name, config, status, topics }, text: [facts, 'config:', ...settings].join('\n') }
+}
+
+export async function plugins(session: Session, plugin: string | undefined, options: ClientOptions): Promise<Report> {
+  const client = new ConnectClient(session, options)
+  // Only a validation reports the allowed values of a key.
+  if (plugin?.trim()) return keysReport(await client.validate({ 'connector.class': plugin }, { connects: false }))
+  const all = await client.call<PluginInfo[]>('GET', '/connector-plugins')
+  const lines = all.map((one) => `${one.class} (${one.type})\n  ${one.gregor.documentation}`)
+  return { json: { plugins: all }, text: lines.join('\n') }
+}
+
+function keysReport({ groups, configs }: Validation): Report {
+  const keys = configs.flatMap(({ definition, value }) =>
+    definition === null ? [] : { ...definition, recommended_values: value.recommended_values }
+  )
+  const keyText = (key: (typeof keys)[number]): string => {
+    const notes = [
+      key.recommended_values.join(' | ') || key.type.toLowerCase(),
+      key.required && 'required',
+      key.default_value && `default: ${key.default_value}`
+    ]
+    return `  ${key.name} (${printable(notes.filter(Boolean).join('; '))})\n      ${key.documentation}`
+  }
+  const sections = groups.map((group) => [group, ...keys.filter((key) => key.group === group).map(keyText)].join('\n'))
+  return { json: { keys }, text: sections.join('\n\n') }
+}

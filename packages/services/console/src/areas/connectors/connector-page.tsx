@@ -1,0 +1,128 @@
+import type { ConnectorConfig, ConnectorOffset, ConnectorStatus } from '@gregor/admin/connect'
+import { capitalized } from '@gregor/base/format'
+import {
+  type Column,
+  countText,
+  Dash,
+  Facts,
+  Loaded,
+  Page,
+  type PageProps,
+  path,
+  Section,
+  sizeText,
+  Table,
+  Text,
+  TextBlock,
+  TextLink,
+  useResource
+} from '../../ui/index.ts'
+import { Broker, Lag, LastError, State } from '../jobs/parts.tsx'
+import { Actions, ResetOffsets } from './actions.tsx'
+import { connectorPath, connectorsLink } from './parts.ts'
+
+interface Props {
+  readonly status: ConnectorStatus
+}
+
+export function ConnectorPage({ params: { name } }: PageProps<'name'>) {
+  const resource = useResource<ConnectorStatus>(`${connectorPath(name)}/status`, { everyMs: 2000 })
+  const status = resource.data
+  return (
+    <Page
+      title={name}
+      parent={connectorsLink}
+      summary={status && <Text value={`${capitalized(status.type)} · ${status.gregor.class}`} />}
+      actions={status && <Actions status={status} />}
+    >
+      <Loaded resource={resource}>{(loaded) => <Details status={loaded} />}</Loaded>
+    </Page>
+  )
+}
+
+function Details({ status }: Props) {
+  const { name, gregor: job, tasks } = status
+  const config = useResource<ConnectorConfig>(`${connectorPath(name)}/config`)
+  const topics = useResource<Record<string, { readonly topics: readonly string[] }>>(`${connectorPath(name)}/topics`)
+  const facts = {
+    State: <State job={job} />,
+    'Runs on': <Broker job={job} />,
+    Lag: status.type === 'sink' || job.lag !== null ? <Lag job={job} /> : undefined,
+    Memory: job.memoryBytes === null ? <Dash /> : sizeText(job.memoryBytes),
+    Restarts: countText(job.restarts)
+  }
+  const more = {
+    Tasks: tasks.length === 0 ? <Dash /> : tasks.map(({ id, state }) => `${id}: ${state.toLowerCase()}`).join(', '),
+    Topics: topics.error ? <Text muted value={topics.error.message} /> : <Topics names={topics.data?.[name]?.topics} />,
+    Owner: <Text value={job.owner} />,
+    ...Object.fromEntries(Object.entries(job.details).map(detailFact))
+  }
+  return (
+    <>
+      <Facts facts={facts} />
+      <LastError job={job} />
+      <div class="card">
+        <Facts list facts={more} />
+      </div>
+      <Offsets status={status} />
+      <Section title="Config">
+        <Loaded resource={config}>{(values) => <TextBlock label="Config" value={configText(values)} />}</Loaded>
+      </Section>
+    </>
+  )
+}
+
+const configText = (config: ConnectorConfig): string =>
+  Object.keys(config)
+    .toSorted()
+    .map((key) => `${key}=${config[key]}`)
+    .join('\n')
+
+/** Each connector reports its own figures, so their labels come from their names: `slotRetainedBytes` is a size. */
+function detailFact([name, value]: readonly [string, string | number | null]) {
+  const isSize = name.endsWith('Bytes')
+  const label = capitalized(name.replace(/Bytes$/, '').replaceAll(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`))
+  const text = typeof value === 'number' ? (isSize ? sizeText : countText)(value) : value
+  return [label, text === null ? undefined : <Text key={name} value={text} />] as const
+}
+
+function Topics({ names = [] }: { readonly names: readonly string[] | undefined }) {
+  if (names.length === 0) return <Dash />
+  return (
+    <span class="row">
+      {names.map((topic) => (
+        <TextLink key={topic} href={path`#/topics/${topic}`} value={topic} />
+      ))}
+    </span>
+  )
+}
+
+const fieldsText = (fields: ConnectorOffset['offset']): string =>
+  Object.entries(fields ?? {})
+    .map(([name, value]) => `${name.replace(/^kafka_/, '')}: ${String(value)}`)
+    .join(', ')
+
+const offsetColumns: readonly Column<ConnectorOffset>[] = [
+  { title: 'Partition', cell: ({ partition }) => <Text value={fieldsText(partition)} /> },
+  { title: 'Position', cell: ({ offset }) => <Text value={fieldsText(offset)} /> }
+]
+
+function Offsets({ status }: Props) {
+  const resource = useResource<{ readonly offsets: ConnectorOffset[] }>(`${connectorPath(status.name)}/offsets`)
+  return (
+    <Section title="Offsets" actions={<ResetOffsets status={status} />}>
+      <Loaded resource={resource}>
+        {({ offsets }) => (
+          <Table
+            label="Offsets"
+            columns={offsetColumns}
+            rows={offsets}
+            rowKey={({ partition }) => JSON.stringify(partition)}
+            pageSize={20}
+            empty={<p class="card muted">The connector has no committed offsets.</p>}
+          />
+        )}
+      </Loaded>
+    </Section>
+  )
+}

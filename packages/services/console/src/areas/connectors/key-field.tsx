@@ -1,0 +1,43 @@
+import { SECRET_MASK, type Validation } from '@gregor/admin/connect'
+import { Select, Sentence, Status, TextField } from '../../ui/index.ts'
+
+export type Entry = Validation['configs'][number]
+
+interface KeyFieldProps {
+  readonly name: string
+  /** Undefined if the broker has not seen this key yet. */
+  readonly entry: Entry | undefined
+  readonly value: string
+  readonly error: string | undefined
+  readonly warning: string | undefined
+  readonly onChange: (value: string) => void
+}
+
+export function KeyField({ name, entry, warning, onChange, ...field }: KeyFieldProps) {
+  const { type, required = false, documentation, default_value: preset } = entry?.definition ?? {}
+  const label = required ? `${name} (required)` : name
+  const hint = warning ? <Status tone="warn">{warning}</Status> : documentation && <Sentence value={documentation} />
+  const choices = type === 'BOOLEAN' ? ['true', 'false'] : (entry?.value.recommended_values ?? [])
+  if (choices.length > 0 && type !== 'LIST') {
+    // A stored value may be spelled differently from the choices, or be an alias.
+    const values = [...new Set([...choices, field.value])].filter((choice) => choice !== '')
+    const options = [['', preset ? `Default: ${preset}` : 'Not set'] as const, ...values]
+    return <Select {...field} label={label} hint={hint} options={options} onChange={onChange} />
+  }
+  // An input of one line would remove the line breaks of a pasted key or certificate.
+  const hasLines = /private\.?key$|cert(?:ificates?)?$|\.pem$/.test(name) || field.value.includes('\n')
+  // The mask stands for the whole secret, so typing replaces it.
+  const replaceMask = (typed: string): void => onChange(/^\**$/.test(typed) ? '' : typed.replace(SECRET_MASK, ''))
+  return (
+    <TextField
+      {...field}
+      {...(hasLines && { rows: 3 })}
+      label={label}
+      hint={hint}
+      placeholder={preset ?? ''}
+      secret={type === 'PASSWORD'}
+      autocomplete={type === 'PASSWORD' ? 'new-password' : 'off'}
+      onChange={field.value === SECRET_MASK ? replaceMask : onChange}
+    />
+  )
+}

@@ -1,0 +1,70 @@
+import { useSignal } from '@preact/signals'
+import { useEffect } from 'preact/hooks'
+import type { ConnectorConfig, Validation } from '@gregor/admin/connect'
+import { api, type ApiError, asApiError, path, useSettled } from '../../ui/index.ts'
+
+async function validate(config: ConnectorConfig, connects: boolean, abort?: AbortSignal): Promise<Validation> {
+  const url = path`/connect/connector-plugins/${config['connector.class']!.trim()}/config/validate?connect=`
+  return (await api.open('PUT', `${url}${connects}`, config, abort)).json() as Promise<Validation>
+}
+
+export const entryOf = (validation: Validation | undefined, key: string) =>
+  validation?.configs.find(({ value }) => value.name === key)
+
+/**
+ * Holds a config while it is edited. The broker validates it after each change without connecting, which also reveals
+ * the keys of the chosen converters and transforms. `check` also connects to the other system.
+ */
+export function useDraft(initial: ConnectorConfig) {
+  const config = useSignal(initial)
+  const live = useSignal<Validation | undefined>(undefined)
+  const failure = useSignal<ApiError | undefined>(undefined)
+  const attempt = useSignal(0)
+  const checked = useSignal<{ config: ConnectorConfig; validation: Validation } | undefined>(undefined)
+  const settled = useSettled(config.value)
+  useEffect(() => {
+    const outdated = new AbortController()
+    validate(settled, false, outdated.signal).then(
+      (validation) => (live.value = validation),
+      (error: unknown) => outdated.signal.aborted || (failure.value = asApiError(error))
+    )
+    return () => outdated.abort()
+  }, [settled, attempt.value])
+
+  return {
+    config: config.value,
+    resource: {
+      ...(live.value ? { data: live.value } : failure.value && { error: failure.value }),
+      isStale: false,
+      reload: () => void attempt.value++
+    },
+    /** The result of `check`, if nothing has changed since. */
+    verdict: checked.value?.config === config.value ? checked.value.validation : undefined,
+    set(key: string, value: string): void {
+      const others = Object.entries(config.value).filter(([name]) => name !== key)
+      config.value = Object.fromEntries(value === '' ? others : [...others, [key, value]])
+    },
+    async check(): Promise<Validation> {
+      const sent = config.value
+      const validation = await validate(sent, true)
+      checked.value = { config: sent, validation }
+      return validation
+    },
+    /** An empty field shows no error before the first check. A checked field keeps its error until it is changed. */
+    problemsOf(key: string): { error: string | undefined; warning: string | undefined } {
+      const last = checked.value
+      const isChecked = last !== undefined && last.config[key] === config.value[key]
+      const values = [
+        (last !== undefined || key in config.value) && entryOf(live.value, key)?.value,
+        isChecked && entryOf(last.validation, key)?.value
+      ].filter((value) => typeof value === 'object')
+      const joined = (messages: readonly string[]) => [...new Set(messages)].join(' ') || undefined
+      return {
+        error: joined(values.flatMap(({ errors }) => errors)),
+        warning: joined(values.flatMap(({ gregor }) => gregor.warnings))
+      }
+    }
+  }
+}
+
+export type Draft = ReturnType<typeof useDraft>
