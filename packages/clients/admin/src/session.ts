@@ -5,7 +5,7 @@ export type AdminServer = Address & { readonly id: number }
 
 export interface AdminRequest {
   /** Default: GET. */
-  readonly method?: 'GET' | 'POST' | 'PUT' | 'DELETE'
+  readonly method?: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE'
   readonly url: string
   readonly headers?: Readonly<Record<string, string>>
   readonly body?: string | undefined

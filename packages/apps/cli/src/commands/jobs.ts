@@ -21,7 +21,7 @@ export const jobCommands = {
   },
   describe: async (session: Session, job: string): Promise<Report> => {
     const json = await describeJob.run(session, { job })
-    return { json, text: describeText(json) }
+    return { json, text: [describeText(json), ...connectorHint([json])].join('\n') }
   },
   pause: change(pauseJob),
   resume: change(resumeJob),
@@ -38,11 +38,26 @@ function listText(jobs: readonly JobStatus[]): string {
   const errors = jobs
     .filter(({ state }) => state === 'failed' || state === 'unknown')
     .map(({ name, error }) => printable(`${name}: ${error}`))
-  return [table(['job', 'kind', 'state', 'broker', 'lag', 'restarts', 'owner'], rows), ...bullets(errors)].join('\n')
+  const heads = ['job', 'kind', 'state', 'broker', 'lag', 'restarts', 'owner']
+  return [table(heads, rows), ...bullets(errors), ...connectorHint(jobs)].join('\n')
 }
 
+const connectorHint = (jobs: readonly JobStatus[]): string[] =>
+  jobs.some(({ kind }) => kind === 'connector')
+    ? ["Use `gregor connectors` to see and change a connector's config and offsets."]
+    : []
+
 /** The nested parts of the definition are long, so only `--json` shows them. */
-function describeText({ error, memoryBytes, details, groupId, stateTopic, config, ...status }: JobStatus): string {
+function describeText({
+  error,
+  memoryBytes,
+  details,
+  tasks: _,
+  groupId,
+  stateTopic,
+  config,
+  ...status
+}: JobStatus): string {
   const plain = Object.entries(config).filter(([key, value]) => typeof value !== 'object' && key !== 'version')
   return resultText({
     ...status,

@@ -1,4 +1,5 @@
 import { count } from '@gregor/base/format'
+import type { JobStatus } from '../jobs/status.ts'
 import { type CheckResult, notChecked, type Observation } from './check.ts'
 import type { Facts } from './facts.ts'
 
@@ -6,19 +7,22 @@ import type { Facts } from './facts.ts'
 export function checkJobs({ jobs }: Facts): CheckResult | undefined {
   if (jobs?.failure !== undefined) return notChecked(jobs.failure)
   if (jobs === undefined || jobs.value.length === 0) return undefined
-  const observations = jobs.value
-    .filter(({ state }) => state === 'failed' || state === 'unknown')
-    .map(({ name, state, restarts, error }): Observation => ({
-      condition: state === 'failed' ? 'job-fails' : 'job-unreachable',
-      key: name,
-      title:
-        state === 'failed'
-          ? `job ${name} has failed ${count(restarts, 'time')}`
-          : `the state of job ${name} is unknown`,
-      ...(error !== null && { detail: error.replace(/\.$/, '') }),
-      todo: `run \`gregor jobs describe ${name}\` and remove the cause; the job is started again automatically`,
-      subjects: [{ type: 'jobs' }]
-    }))
+  const observations = jobs.value.filter(({ state }) => state === 'failed' || state === 'unknown').map(observationOf)
   const running = jobs.value.filter(({ state }) => state === 'running').length
   return { summary: `${running} of ${count(jobs.value.length, 'job')} running`, observations }
+}
+
+function observationOf({ name, kind, state, restarts, error }: JobStatus): Observation {
+  const noun = kind === 'connector' ? kind : 'job'
+  return {
+    condition: state === 'failed' ? 'job-fails' : 'job-unreachable',
+    key: name,
+    title:
+      state === 'failed'
+        ? `${noun} ${name} ${restarts === 0 ? 'is failing' : `has failed ${count(restarts, 'time')}`}`
+        : `the state of ${noun} ${name} is unknown`,
+    ...(error !== null && { detail: error.replace(/\.$/, '') }),
+    todo: `run \`gregor ${noun}s describe ${name}\` and remove the cause; the ${noun} is started again automatically`,
+    subjects: [noun === 'connector' ? { type: 'connector', connector: name } : { type: 'jobs' }]
+  }
 }

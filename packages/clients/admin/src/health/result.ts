@@ -6,6 +6,7 @@ const subject = s.union([
   s.object({ type: s.oneOf(['group']), group: s.string() }),
   s.object({ type: s.oneOf(['broker']), broker: s.integer() }),
   s.object({ type: s.oneOf(['link']), link: s.string() }),
+  s.object({ type: s.oneOf(['connector']), connector: s.string() }),
   s.object({ type: s.oneOf(['quorum', 'transactions', 'jobs']) })
 ])
 

@@ -21,7 +21,12 @@ export const navigation: readonly { readonly heading?: string; readonly areas: r
       { path: '/topics', title: 'Topics', icon: 'topics', load: () => import('../areas/topics/index.tsx') },
       { path: '/sql', title: 'SQL', icon: 'sql', load: () => import('../areas/sql/index.tsx') },
       { path: '/jobs', title: 'Jobs', icon: 'jobs', load: () => import('../areas/jobs/index.tsx') },
-      { path: '/connectors', title: 'Connectors', icon: 'connectors', load: () => import('../areas/connectors/index.tsx') },
+      {
+        path: '/connectors',
+        title: 'Connectors',
+        icon: 'connectors',
+        load: () => import('../areas/connectors/index.tsx')
+      },
       { path: '/groups', title: 'Groups', icon: 'groups', load: () => import('../areas/groups/index.tsx') },
       { path: '/schemas', title: 'Schemas', icon: 'schemas', load: () => import('../areas/schemas/index.tsx') },
       {

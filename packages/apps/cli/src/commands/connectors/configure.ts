@@ -1,4 +1,4 @@
-import type { ConnectorConfig, ConnectorInfo } from '@gregor/admin/connect'
+import { type ConnectorConfig, type ConnectorInfo, problemsIn } from '@gregor/admin/connect'
 import { count } from '@gregor/base/format'
 import { InvalidInputError } from '@gregor/client'
 import { printableLines } from '../../format/printable-lines.ts'
@@ -6,7 +6,7 @@ import type { Report } from '../../report.ts'
 import type { TerminalSession } from '../../terminal-session.ts'
 import { type ConfigInput, readConfigInput } from './config-input.ts'
 import { type ClientOptions, ConnectClient, connectorPath } from './connect-client.ts'
-import { awaitState, problemsIn, type WaitOptions, warn } from './lifecycle.ts'
+import { awaitState, type WaitOptions, warn } from './lifecycle.ts'
 
 /** Commander passes the optional name and the settings separately, although the name may be a setting. */
 const withInput =
@@ -37,7 +37,8 @@ function requireClass(config: ConnectorConfig): void {
 /** A name without a class selects the stored config of that connector, with the given settings on top. */
 export const validate = withInput(async (_, client, input, { file }: ClientOptions & { readonly file?: string }) => {
   const isStored = file === undefined && 'name' in input.config && !('connector.class' in input.config)
-  const stored = isStored && (await client.call<ConnectorConfig>('GET', `${connectorPath(nameIn(input.config))}/config`))
+  const stored =
+    isStored && (await client.call<ConnectorConfig>('GET', `${connectorPath(nameIn(input.config))}/config`))
   const config = { ...stored, ...input.config }
   requireClass(config)
   const { errors, warnings } = problemsIn(await client.validate(config, { connects: true }))

@@ -1,5 +1,5 @@
 import type { Session } from '@gregor/admin'
-import type { ConnectorConfig, ConnectorStatus, Validation } from '@gregor/admin/connect'
+import { type ConnectorConfig, type ConnectorStatus, problemsIn } from '@gregor/admin/connect'
 import { duration, printable } from '@gregor/base/format'
 import { InvalidInputError } from '@gregor/client'
 import { CommandError } from '../../errors.ts'
@@ -50,12 +50,6 @@ export async function awaitState(
   }
 }
 
-export function problemsIn({ configs }: Validation): { errors: string[]; warnings: string[] } {
-  const withKeys = (pick: (value: Validation['configs'][number]['value']) => readonly string[]): string[] =>
-    configs.flatMap(({ value }) => pick(value).map((message) => `${value.name}: ${message}`))
-  return { errors: withKeys(({ errors }) => errors), warnings: withKeys(({ gregor }) => gregor.warnings) }
-}
-
 export function warn(session: Session, warnings: readonly string[]): void {
   for (const warning of warnings) session.remark(`warning: ${printableLines(warning)}`)
 }
@@ -79,7 +73,9 @@ export const stateChanges = {
   async restart(session: Session, name: string, options: WaitOptions): Promise<Report> {
     const { gregor } = await new ConnectClient(session, options).status(name)
     if (gregor.state === 'paused' || gregor.state === 'stopped')
-      throw new CommandError(printable(`connector ${name} is ${gregor.state}; start it with \`gregor connectors resume\``))
+      throw new CommandError(
+        printable(`connector ${name} is ${gregor.state}; start it with \`gregor connectors resume\``)
+      )
     return change('POST', 'restart?includeTasks=true', 'running')(session, name, options)
   }
 }

@@ -1,8 +1,9 @@
 import { count } from '@gregor/base/format'
 import { canBeFollowed, changesCluster, positionOf, splitStatements, type Statement } from '@gregor/sql/client'
 import { CommandError } from '../../errors.ts'
+import { printableLines } from '../../format/printable-lines.ts'
 import { withCaret } from './layouts.ts'
-import { printableLines, runStatement, type SqlContext } from './run-statement.ts'
+import { runStatement, type SqlContext } from './run-statement.ts'
 
 interface ScriptOptions {
   /** The file that messages name. */

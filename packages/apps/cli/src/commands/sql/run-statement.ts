@@ -1,4 +1,4 @@
-import { duration, plural, printable, sizeText } from '@gregor/base/format'
+import { duration, plural, sizeText } from '@gregor/base/format'
 import {
   type Column,
   type QueryFailure,

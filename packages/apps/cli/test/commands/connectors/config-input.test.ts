@@ -40,7 +40,10 @@ test('keeps every digit of a number, and the initial state', async () => {
 })
 
 test('warns about a key that a properties file sets twice', async () => {
-  expect(await read('a=1\na=2')).toEqual({ config: { a: '2' }, remarks: ['warning: line 2 of f replaces an earlier a'] })
+  expect(await read('a=1\na=2')).toEqual({
+    config: { a: '2' },
+    remarks: ['warning: line 2 of f replaces an earlier a']
+  })
 })
 
 test.each<[string | undefined, string[], RegExp]>([

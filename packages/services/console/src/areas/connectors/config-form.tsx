@@ -1,6 +1,6 @@
 import { useSignal } from '@preact/signals'
 import { useEffect, useRef, useState } from 'preact/hooks'
-import type { ConnectorConfig, Validation } from '@gregor/admin/connect'
+import { type ConnectorConfig, problemsIn, type Validation } from '@gregor/admin/connect'
 import { asApiError, bound, Button, Form, Loaded, Message, plural, TextField } from '../../ui/index.ts'
 import { type Entry, KeyField } from './key-field.tsx'
 import { useDenied } from './parts.ts'
@@ -55,10 +55,9 @@ export function ConfigForm({ act, onSave, onCancel, ...props }: ConfigFormProps)
   )
 }
 
-function Verdict({ validation: { configs, error_count: count } }: { readonly validation: Validation }) {
-  const lines = configs.flatMap(({ value }) =>
-    (count > 0 ? value.errors : value.gregor.warnings).map((message) => `${value.name}: ${message}`)
-  )
+function Verdict({ validation }: { readonly validation: Validation }) {
+  const { errors, warnings } = problemsIn(validation)
+  const [count, lines] = [errors.length, errors.length > 0 ? errors : warnings]
   const title = count > 0 ? `The config has ${plural(count, 'error')}.` : 'The config is valid.'
   const tone = count > 0 ? 'bad' : lines.length > 0 ? 'warn' : 'ok'
   return <Message tone={tone} value={[title, ...lines].join('\n')} />

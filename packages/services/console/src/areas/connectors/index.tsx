@@ -70,7 +70,9 @@ function Connectors() {
           const names = Object.keys(byName).toSorted()
           return names.length === 0 ? (
             <Empty title="There are no connectors">
-              <p>A connector reads a database or files into topics, or writes topics to a database, files or a webhook.</p>
+              <p>
+                A connector reads a database or files into topics, or writes topics to a database, files or a webhook.
+              </p>
             </Empty>
           ) : (
             <SearchedTable

@@ -25,7 +25,7 @@ export function KeyField({ name, entry, warning, onChange, ...field }: KeyFieldP
     return <Select {...field} label={label} hint={hint} options={options} onChange={onChange} />
   }
   // An input of one line would remove the line breaks of a pasted key or certificate.
-  const hasLines = /private\.?key$|cert(?:ificates?)?$|\.pem$/.test(name) || field.value.includes('\n')
+  const hasLines = name.endsWith('.private.key') || /\bPEM\b/.test(documentation ?? '') || field.value.includes('\n')
   // The mask stands for the whole secret, so typing replaces it.
   const replaceMask = (typed: string): void => onChange(/^\**$/.test(typed) ? '' : typed.replace(SECRET_MASK, ''))
   return (

@@ -19,7 +19,9 @@ export const pages: Pages = { '/jobs': Jobs, '/jobs/:job': JobPage }
 const columns: readonly Column<JobStatus>[] = [
   {
     title: 'Name',
-    cell: ({ name, kind }) => <TextLink href={path`#/${kind === 'connector' ? 'connectors' : 'jobs'}/${name}`} value={name} />,
+    cell: ({ name, kind }) => (
+      <TextLink href={path`#/${kind === 'connector' ? 'connectors' : 'jobs'}/${name}`} value={name} />
+    ),
     sortBy: ({ name }) => name
   },
   {
