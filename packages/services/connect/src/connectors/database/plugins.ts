@@ -1,3 +1,29 @@
-import type { Plugin } from '../../kit/index.ts'
+import type { ConfigKey, Plugin } from '../../kit/index.ts'
+import { confluentKeys, debeziumKeys, shortKeys, tuningKeys } from './config/keys.ts'
+import { checkSettings, type Flavor } from './config/settings.ts'
 
-export const databasePlugins: readonly Plugin[] = []
+const plugin = (name: string, flavor: Flavor, keys: readonly ConfigKey[], doc: string): Plugin => ({
+  name,
+  type: 'sink',
+  doc,
+  keys,
+  tuningKeys,
+  check: (config) => checkSettings(config, flavor),
+  load: async () => (await import('./io/sink.ts')).databaseSink(flavor)
+})
+
+export const databasePlugins: readonly Plugin[] = [
+  plugin('database-sink', 'gregor', shortKeys, 'Writes records to tables in Postgres, MySQL or MariaDB, exactly once.'),
+  plugin(
+    'io.debezium.connector.jdbc.JdbcSinkConnector',
+    'debezium',
+    debeziumKeys,
+    "The database sink, with the keys and defaults of Debezium's JDBC sink."
+  ),
+  plugin(
+    'io.confluent.connect.jdbc.JdbcSinkConnector',
+    'confluent',
+    confluentKeys,
+    "The database sink, with the keys and defaults of Confluent's JDBC sink."
+  )
+]

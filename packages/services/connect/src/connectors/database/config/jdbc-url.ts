@@ -1,0 +1,95 @@
+export type Engine = 'postgres' | 'mysql'
+export type TlsMode = 'disable' | 'prefer' | 'require' | 'verify-ca' | 'verify-full'
+
+export interface JdbcUrl {
+  readonly engine: Engine
+  readonly host: string
+  readonly port: number
+  readonly database: string
+  readonly tlsMode: TlsMode
+  readonly user: string | undefined
+  /** The Postgres schema of tables whose name has none. */
+  readonly schema: string | undefined
+  /** The path of a PEM file with trusted certificates. */
+  readonly caFile: string | undefined
+  /** Parameters that only tune a JDBC driver. */
+  readonly ignored: readonly string[]
+}
+
+const FORM =
+  /^jdbc:(postgresql|mysql|mariadb):\/\/(?:\[([\da-f:.]+)\]|([\w.-]+))(?::(\d{1,5}))?\/([^/?;]+)(?:\?(.*))?$/i
+
+const implemented: Record<Engine, readonly string[]> = {
+  postgres: ['user', 'ssl', 'sslmode', 'sslrootcert', 'currentSchema'],
+  mysql: ['user', 'sslMode', 'useSSL', 'requireSSL', 'verifyServerCertificate', 'serverSslCert']
+}
+
+/** Matches `name=value`. Some parameters are harmless only with the value that describes what the sink does anyway. */
+const tuning: Record<Engine, RegExp> = {
+  postgres:
+    /^(?:(?:ApplicationName|(?:connect|login|socket)Timeout|prepareThreshold|reWriteBatchedInserts|tcpKeepAlive)=.*|stringtype=unspecified)$/,
+  mysql:
+    /^(?:(?:allowPublicKeyRetrieval|autoReconnect|(?:connect|socket)Timeout|nullCatalogMeansCurrent|rewriteBatchedStatements|tcpKeepAlive|useUnicode)=.*|characterEncoding=(?:utf|UTF)-?8|(?:serverTimezone|connectionTimeZone)=UTC|allow(?:Load)?LocalInfile=false)$/
+}
+
+const tlsModes: readonly (readonly [RegExp, TlsMode])[] = [
+  [/^disabled?$/i, 'disable'],
+  [/^prefer(?:red)?$/i, 'prefer'],
+  [/^(?:required?|trust)$/i, 'require'],
+  [/^verify[-_]ca$/i, 'verify-ca'],
+  [/^verify[-_](?:full|identity)$/i, 'verify-full']
+]
+
+/** Throws if the URL is not supported. The message never quotes a value, because the URL may contain a password. */
+export function parseJdbcUrl(url: string): JdbcUrl {
+  const [, scheme, ipv6, name, port, database, query] = FORM.exec(url) ?? []
+  if (scheme === undefined || Number(port) > 65_535) {
+    throw new Error('Expected jdbc:postgresql://HOST:PORT/DATABASE, or the same form with jdbc:mysql or jdbc:mariadb.')
+  }
+  const engine = scheme.toLowerCase() === 'postgresql' ? 'postgres' : 'mysql'
+  const parameters = new Map(new URLSearchParams(query))
+  if (parameters.has('password')) {
+    throw new Error('The URL is not masked in responses. Move its password parameter to connection.password.')
+  }
+  const ignored = [...parameters.keys()].filter((key) => !implemented[engine].includes(key))
+  const unknown = ignored.find((key) => !tuning[engine].test(`${key}=${parameters.get(key)}`))
+  if (unknown !== undefined) {
+    throw new Error(`The URL parameter ${unknown} is not supported. Supported are ${implemented[engine].join(', ')}.`)
+  }
+  const tlsMode = tlsModeOf(parameters, scheme.toLowerCase() === 'mariadb')
+  const caFile = parameters.get('sslrootcert') ?? parameters.get('serverSslCert')
+  if (caFile !== undefined && !tlsMode.startsWith('verify')) {
+    throw new Error('The certificate file in the URL is used only with the TLS modes verify-ca and verify-full.')
+  }
+  return {
+    engine,
+    host: ipv6 ?? name!,
+    port: Number(port ?? (engine === 'postgres' ? 5432 : 3306)),
+    database: decodeURIComponent(database!),
+    tlsMode,
+    user: parameters.get('user'),
+    schema: parameters.get('currentSchema'),
+    caFile,
+    ignored
+  }
+}
+
+function tlsModeOf(parameters: ReadonlyMap<string, string>, isMariaDb: boolean): TlsMode {
+  const given = parameters.get('sslmode') ?? parameters.get('sslMode')
+  if (given !== undefined) {
+    const mode = tlsModes.find(([pattern]) => pattern.test(given))?.[1]
+    if (mode === undefined) throw new Error('The TLS mode must be disable, prefer, require, verify-ca or verify-full.')
+    return mode
+  }
+  const flag = (name: string): boolean | undefined => {
+    const value = parameters.get(name)?.toLowerCase()
+    if (value === undefined) return undefined
+    if (!['', 'true', 'false'].includes(value)) throw new Error(`The URL parameter ${name} must be true or false.`)
+    return value !== 'false'
+  }
+  // These older flags have the meanings that the three JDBC drivers give them.
+  if (flag('ssl') === true || (isMariaDb && flag('useSSL') === true)) return 'verify-full'
+  if (flag('useSSL') === false) return 'disable'
+  if (flag('verifyServerCertificate') === true) return 'verify-ca'
+  return flag('requireSSL') === true ? 'require' : 'prefer'
+}

@@ -1,0 +1,152 @@
+import type { ConfigKey } from '../../../kit/index.ts'
+
+type Options = Partial<Omit<ConfigKey, 'name' | 'group' | 'doc'>>
+
+const keysOfGroup =
+  (group: string) =>
+  (name: string, doc: string, options: Options = {}): ConfigKey => ({ name, type: 'STRING', group, doc, ...options })
+
+const connection = keysOfGroup('Connection')
+const writes = keysOfGroup('Writes')
+const tables = keysOfGroup('Tables')
+const isOff: Options = { type: 'BOOLEAN', default: 'false' }
+
+const url = connection(
+  'connection.url',
+  'The JDBC URL, such as jdbc:postgresql://db:5432/shop?sslmode=require or jdbc:mysql://db:3306/shop.',
+  { isRequired: true, isAddress: true }
+)
+const user = connection('connection.user', 'The database user.')
+const password = connection('connection.password', 'The password of the database user.', { type: 'PASSWORD' })
+
+const insertMode = writes('insert.mode', 'How a record is written. upsert and update need a primary key mode.', {
+  default: 'insert',
+  choices: ['insert', 'upsert', 'update']
+})
+const keyMode = writes('pk.mode', "The source of a row's key. kafka uses the topic, partition and offset.", {
+  default: 'none',
+  choices: ['none', 'kafka', 'record_key', 'record_value']
+})
+const keyFields = writes(
+  'pk.fields',
+  'The fields of the primary key, or all fields if empty. For a key that is not a struct, the name of its column.',
+  { type: 'LIST' }
+)
+const DELETES = "Whether tombstones and Debezium's delete events delete rows, which needs the key mode record_key."
+const TRUNCATES = "Whether Debezium's truncate events delete all rows."
+const UNSET = 'If false, they are skipped. If not set, they are bad records.'
+const placeholder = writes(
+  'unavailable.value.placeholder',
+  'The text that the source writes for a large value that has not changed. The sink does not update such a column.',
+  { default: '__debezium_unavailable_value' }
+)
+const fieldLists = [
+  writes('field.include.list', 'The only fields to write besides the key, each as FIELD or TOPIC:FIELD.', {
+    type: 'LIST'
+  }),
+  writes('field.exclude.list', 'The fields not to write, each as FIELD or TOPIC:FIELD.', { type: 'LIST' })
+]
+const timeZone = (name: string): ConfigKey =>
+  writes(name, 'The time zone of timestamps in columns without a zone.', { default: 'UTC', choices: ['UTC'] })
+
+const nameFormat = tables(
+  'table.name.format',
+  'TABLE or SCHEMA.TABLE. ${topic} is the topic with underscores for dots, and ${source.table} or ${source.schema} is a field of a change event.',
+  { default: '${topic}' }
+)
+const autoKeys = [
+  tables('auto.create', 'Whether to create missing tables.', isOff),
+  tables('auto.evolve', 'Whether to add missing columns.', isOff)
+]
+const evolution = tables('schema.evolution', 'basic creates missing tables and adds missing columns.', {
+  default: 'none',
+  choices: ['none', 'basic']
+})
+
+/** Debezium's names for keys of Confluent's sink. */
+export const debeziumNames: ReadonlyMap<string, string> = new Map([
+  ['connection.user', 'connection.username'],
+  ['pk.mode', 'primary.key.mode'],
+  ['pk.fields', 'primary.key.fields'],
+  ['table.name.format', 'collection.name.format']
+])
+
+const renamed = (key: ConfigKey): ConfigKey => ({ ...key, name: debeziumNames.get(key.name)! })
+const alias = ({ default: _, ...key }: ConfigKey, name: string): ConfigKey => ({
+  ...key,
+  name,
+  group: 'Alternative names',
+  doc: `The same as ${key.name}.`
+})
+
+export const shortKeys: readonly ConfigKey[] = [
+  url,
+  user,
+  password,
+  insertMode,
+  keyMode,
+  keyFields,
+  writes('delete.enabled', `${DELETES} ${UNSET}`, { type: 'BOOLEAN' }),
+  writes('truncate.enabled', `${TRUNCATES} ${UNSET}`, { type: 'BOOLEAN' }),
+  ...fieldLists,
+  placeholder,
+  nameFormat,
+  ...autoKeys,
+  ...[user, keyMode, keyFields, nameFormat].map((key) => alias(key, debeziumNames.get(key.name)!)),
+  { ...alias(evolution, evolution.name), doc: 'basic is the same as auto.create and auto.evolve together.' }
+]
+
+export const debeziumKeys: readonly ConfigKey[] = [
+  url,
+  { ...renamed(user), isRequired: true },
+  password,
+  insertMode,
+  renamed(keyMode),
+  renamed(keyFields),
+  writes('delete.enabled', `${DELETES} If false, they are skipped.`, isOff),
+  writes('truncate.enabled', `${TRUNCATES} If false, they are skipped.`, isOff),
+  ...fieldLists,
+  placeholder,
+  timeZone('use.time.zone'),
+  renamed(nameFormat),
+  evolution,
+  tables('quote.identifiers', 'If false, names in Postgres are converted to lowercase.', isOff),
+  alias(renamed(nameFormat), nameFormat.name),
+  alias(timeZone('use.time.zone'), 'database.time_zone')
+]
+
+export const confluentKeys: readonly ConfigKey[] = [
+  url,
+  user,
+  password,
+  connection('dialect.name', 'The kind of database, which must agree with the URL.', {
+    choices: ['', 'PostgreSqlDatabaseDialect', 'MySqlDatabaseDialect']
+  }),
+  insertMode,
+  keyMode,
+  keyFields,
+  writes('delete.enabled', `${DELETES} If false, they are bad records.`, isOff),
+  writes('fields.whitelist', 'The only fields to write besides the key.', { type: 'LIST' }),
+  placeholder,
+  timeZone('db.timezone'),
+  {
+    ...nameFormat,
+    doc: 'TABLE or SCHEMA.TABLE. ${topic} is the topic, whose dots also separate a schema from a table.'
+  },
+  ...autoKeys,
+  tables('quote.sql.identifiers', 'With never, names in Postgres are converted to lowercase.', {
+    default: 'always',
+    choices: ['always', 'never']
+  })
+]
+
+export const tuningKeys: readonly (string | RegExp)[] = [
+  'batch.size',
+  'max.retries',
+  'retry.backoff.ms',
+  'table.types',
+  'trim.sensitive.log',
+  'use.reduction.buffer',
+  /^connection\.(?:attempts|backoff\.ms|pool\.\w+|restart\.on\.errors)$/,
+  /^flush\.(?:max\.retries|retry\.delay\.ms)$/
+]

@@ -1,0 +1,89 @@
+export interface TableName {
+  /** Undefined for the connection's default. In MySQL, a schema is a database. */
+  readonly schema: string | undefined
+  readonly table: string
+}
+
+export const tableText = ({ schema, table }: TableName): string => (schema === undefined ? table : `${schema}.${table}`)
+
+/** Groups the types of both databases by how a value must be written. */
+export type ColumnKind =
+  | 'integer'
+  | 'decimal'
+  | 'float'
+  | 'boolean'
+  | 'bytes'
+  | 'bits'
+  | 'date'
+  | 'time'
+  | 'timestamp'
+  | 'timestamptz'
+  | 'interval'
+  | 'json'
+  | 'hstore'
+  | 'point'
+  | 'text'
+
+export interface Column {
+  readonly name: string
+  /** The SQL type without a length or precision. */
+  readonly type: string
+  /** For an array, the kind of its elements. */
+  readonly kind: ColumnKind
+  readonly isArray: boolean
+  /** The decimal places of a number or of seconds, or the length of a bit string. Undefined if there is no limit. */
+  readonly scale: number | undefined
+  /** The database computes the column, and does not accept a value for it. */
+  readonly isGenerated: boolean
+}
+
+export interface Table {
+  readonly name: TableName
+  readonly columns: readonly Column[]
+  /** The column names of the primary key and of each unique index. */
+  readonly uniqueKeys: readonly (readonly string[])[]
+}
+
+/** A value in the database's text form. Bytes are hexadecimal digits. */
+export type Cell = string | null
+
+/** Has one entry for each column of the table. A column whose entry is undefined is not written. */
+export type Row = (Cell | undefined)[]
+
+/** Rows that have values for the same columns. `columns` and `key` are positions in the table. */
+export interface RowSet {
+  readonly table: Table
+  readonly columns: readonly number[]
+  readonly key: readonly number[]
+  readonly rows: readonly Row[]
+}
+
+export type Permission = 'SELECT' | 'INSERT' | 'UPDATE' | 'DELETE'
+
+/** One connection. The methods that take a RowSet, and `commit`, reject with a RecordError if a row is at fault. */
+export interface Database {
+  /** Quotes the parts of a name and joins them with dots. */
+  quote(...parts: readonly (string | undefined)[]): string
+  literal(cell: Cell, column?: Column): string
+  /** The clause that ends a CREATE TABLE statement. */
+  readonly tableOptions: string
+  /** Begins the clause of an INSERT that lists the assignments for an existing row with the same key. */
+  onConflict(key: string): string
+  query(sql: string): Promise<{ readonly rows: readonly Cell[][]; readonly count: number }>
+  describe(name: TableName): Promise<Table | undefined>
+  /** Describes a column that would be created with this type. */
+  columnOfType(type: string): Column
+  /** Returns whether the user has this permission on a table, or may create the table. */
+  isAllowed(table: Table, permission: Permission): Promise<boolean>
+  canCreate(name: TableName): Promise<boolean>
+  isReadOnly(): Promise<boolean>
+  /** Takes a session name, and ends any other session with that name, so that its locks are released. */
+  replaceSession(name: string): Promise<void>
+  insert(set: RowSet): Promise<void>
+  upsert(set: RowSet): Promise<void>
+  /** Returns the rows whose key is not in the table. */
+  update(set: RowSet): Promise<Row[]>
+  delete(set: RowSet): Promise<void>
+  commit(): Promise<void>
+  close(): Promise<void>
+}

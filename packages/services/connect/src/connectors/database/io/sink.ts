@@ -1,0 +1,51 @@
+import { asError } from '@gregor/base'
+import type { Guard, Sink } from '../../../kit/index.ts'
+import { type Flavor, keyNameIn, type Settings, settingsOf } from '../config/settings.ts'
+import type { Database } from '../database.ts'
+import { MysqlDatabase } from '../mysql-database.ts'
+import { PostgresDatabase } from '../postgres-database.ts'
+import { validateTarget } from '../validate.ts'
+import { DatabaseWriter } from '../writer.ts'
+
+/** Closes the resource if `use` fails. */
+const closingOnError = <Result>(resource: Pick<Database, 'close'>, use: Promise<Result>): Promise<Result> =>
+  use.catch(async (error: unknown) => {
+    await resource.close()
+    throw error
+  })
+
+/** Loads only the driver that the URL needs. */
+async function openDatabase(settings: Settings, guard: Guard): Promise<Database> {
+  if (settings.url.engine === 'mysql') {
+    const connection = await (await import('./mysql.ts')).connectMysql(settings, guard)
+    return closingOnError(connection, MysqlDatabase.open(connection))
+  }
+  const connection = await (await import('./postgres.ts')).connectPostgresSink(settings, guard)
+  return closingOnError(connection, PostgresDatabase.open(connection, settings.url.schema))
+}
+
+export const databaseSink = (flavor: Flavor): Sink => ({
+  async open(context) {
+    const settings = settingsOf(context.config, flavor)
+    const database = await openDatabase(settings, context.guard)
+    return closingOnError(database, DatabaseWriter.open(context, settings, database))
+  },
+
+  async validate({ config, guard }) {
+    let database: Database | undefined
+    try {
+      const settings = settingsOf(config, flavor)
+      database = await openDatabase(settings, guard)
+      return await validateTarget(config, settings, database)
+    } catch (error) {
+      const { message } = asError(error)
+      const isLogin = /password|Access denied for user/.test(message) && !message.includes('URL')
+      const user = config.given.has('connection.password')
+        ? 'connection.password'
+        : keyNameIn(config, flavor, 'connection.user')
+      return [{ key: isLogin ? user : 'connection.url', message }]
+    } finally {
+      await database?.close()
+    }
+  }
+})

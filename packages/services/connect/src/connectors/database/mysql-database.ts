@@ -1,0 +1,266 @@
+import { RecordError } from '../../kit/index.ts'
+import type { Cell, Column, ColumnKind, Database, Permission, Row, RowSet, Table, TableName } from './database.ts'
+import { tableText } from './database.ts'
+
+export interface MysqlConnection {
+  query(sql: string): Promise<{ readonly rows: Cell[][]; readonly count: number; readonly warningCount: number }>
+  close(): Promise<void>
+}
+
+interface MysqlError extends Error {
+  readonly errno?: number
+  readonly sqlState?: string
+}
+
+const kinds: readonly (readonly [RegExp, ColumnKind])[] = [
+  [/^(?:(?:tiny|small|medium|big)?int|year|boolean)$/, 'integer'],
+  [/^decimal$/, 'decimal'],
+  [/^(?:float|double)$/, 'float'],
+  [/(?:blob|binary)$/, 'bytes'],
+  [/^bit$/, 'bits'],
+  [/^date$/, 'date'],
+  [/^time$/, 'time'],
+  [/^(?:datetime|timestamp)$/, 'timestamp'],
+  [/^json$/, 'json']
+]
+
+/** Errors about a row whose SQLSTATE is not in class 22 (data) or 23 (constraints). */
+const rowErrors = new Set([1118, 1265, 1364, 1366, 1369, 1526, 3819])
+/** Even in strict mode, some changes of a value are only warnings or notes. */
+const lossWarnings = new Set(['1264', '1265', '1292', '1366'])
+const accessErrors = new Set([1044, 1049, 1142, 1143])
+const [NO_SUCH_TABLE, SUBQUERY_ROWS, CONCURRENT_DDL] = [1146, 1242, 1684]
+const DESCRIBE_ATTEMPTS = 50
+const STATEMENT_BYTES = 1 << 20
+/** With many more conditions, the optimizer can give up on the index. */
+const DELETE_ROWS_MAX = 250
+
+const SESSION = `SET NAMES utf8mb4, time_zone = '+00:00', autocommit = 1, wait_timeout = 120, sql_notes = 1, sql_mode =
+  'STRICT_ALL_TABLES,NO_ZERO_DATE,NO_ZERO_IN_DATE,ERROR_FOR_DIVISION_BY_ZERO,NO_AUTO_VALUE_ON_ZERO,NO_ENGINE_SUBSTITUTION'`
+
+/** MySQL and MariaDB. Statements contain their values as literals, so a `?` in a name has no meaning. */
+export class MysqlDatabase implements Database {
+  readonly tableOptions: string
+  readonly #connection: MysqlConnection
+  readonly #packetBytesMax: number
+
+  private constructor(connection: MysqlConnection, packetBytesMax: number, collation: string) {
+    this.#connection = connection
+    this.#packetBytesMax = packetBytesMax
+    this.tableOptions = ` ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=${collation}`
+  }
+
+  static async open(connection: MysqlConnection): Promise<MysqlDatabase> {
+    await connection.query(SESSION)
+    // The default collations would regard keys as equal that differ in case, accents or trailing spaces.
+    const { rows } = await connection.query(`SELECT @@max_allowed_packet, @@log_bin AND @@binlog_format = 'STATEMENT',
+      (SELECT max(collation_name) FROM information_schema.collations
+       WHERE collation_name IN ('utf8mb4_nopad_bin', 'utf8mb4_0900_bin'))`)
+    const [packetBytesMax, hasStatementLog, collation] = rows[0]!
+    // The gap locks of the default level would cause deadlocks between tasks.
+    if (hasStatementLog === '0') await connection.query('SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED')
+    return new MysqlDatabase(connection, Number(packetBytesMax), collation ?? 'utf8mb4_bin')
+  }
+
+  quote(...parts: readonly (string | undefined)[]): string {
+    return parts.flatMap((part) => (part === undefined ? [] : `\`${part.replaceAll('`', '``')}\``)).join('.')
+  }
+
+  literal(cell: Cell, column?: Column): string {
+    if (cell === null) return 'NULL'
+    const kind = column?.kind
+    if (kind === 'bytes') return `X'${cell}'`
+    if (kind === 'bits') return `b'${cell}'`
+    // MySQL can compare a number with a string as doubles, which confuses large keys.
+    if ((kind === 'integer' || kind === 'decimal') && /^-?\d+(?:\.\d+)?$/.test(cell)) return cell
+    return `'${/['\\]/.test(cell) ? cell.replaceAll(/['\\]/g, '$&$&') : cell}'`
+  }
+
+  onConflict(): string {
+    return 'ON DUPLICATE KEY UPDATE'
+  }
+
+  query(sql: string): ReturnType<Database['query']> {
+    return this.#connection.query(sql)
+  }
+
+  columnOfType(definition: string): Column {
+    const [, type = '', first, second] = /^(\w+)(?:\((\d+)(?:,(\d+))?\))?/.exec(definition) ?? []
+    const kind = kinds.find(([pattern]) => pattern.test(type))?.[1] ?? 'text'
+    const scale = kind === 'decimal' || kind === 'float' ? second : kind.startsWith('time') ? (first ?? '0') : undefined
+    return {
+      name: '',
+      type,
+      kind,
+      isArray: false,
+      scale: scale === undefined ? undefined : Number(scale),
+      isGenerated: false
+    }
+  }
+
+  async describe(name: TableName): Promise<Table | undefined> {
+    const quoted = this.quote(name.schema, name.table)
+    const described = await this.#show(`SHOW COLUMNS FROM ${quoted}`).catch((error: MysqlError) => {
+      if (error.errno !== NO_SUCH_TABLE && !accessErrors.has(error.errno!)) throw error
+    })
+    if (described === undefined) return undefined
+    const engines = await this.query(`SELECT engine FROM information_schema.tables JOIN information_schema.engines
+      USING (engine) WHERE transactions = 'NO' AND table_name = ${this.literal(name.table)}
+      AND table_schema = ${name.schema === undefined ? 'database()' : this.literal(name.schema)}`)
+    if (engines.rows.length > 0) {
+      throw new Error(
+        `The table ${tableText(name)} uses ${engines.rows[0]![0]}, which has no transactions. Use InnoDB.`
+      )
+    }
+    const keys = new Map<Cell, string[]>()
+    for (const [, isNonUnique, index, , column, , , prefix] of (await this.#show(`SHOW INDEX FROM ${quoted}`)).rows) {
+      // An index on a prefix or an expression does not identify a row by the column.
+      if (isNonUnique === '0') keys.set(index!, [...(keys.get(index!) ?? []), prefix === null ? (column ?? '') : ''])
+    }
+    const columns = described.rows.map(([column, type, , , , extra]) => ({
+      ...this.columnOfType(type!),
+      name: column!,
+      isGenerated: /(?:VIRTUAL|STORED) GENERATED/.test(extra ?? '')
+    }))
+    return { name, columns, uniqueKeys: [...keys.values()] }
+  }
+
+  isAllowed({ name, columns }: Table, permission: Permission): Promise<boolean> {
+    const table = this.quote(name.schema, name.table)
+    const column = this.quote(columns.find(({ isGenerated }) => !isGenerated)!.name)
+    const statements = {
+      SELECT: `SELECT ${column} FROM ${table}`,
+      INSERT: `INSERT INTO ${table} (${column}) VALUES (?)`,
+      UPDATE: `UPDATE ${table} SET ${column} = ?`,
+      DELETE: `DELETE FROM ${table}`
+    }
+    return this.#canPrepare(statements[permission])
+  }
+
+  canCreate({ schema, table }: TableName): Promise<boolean> {
+    return this.#canPrepare(`CREATE TABLE ${this.quote(schema, table)} (id int)`)
+  }
+
+  async isReadOnly(): Promise<boolean> {
+    return !['0', 'OFF'].includes((await this.query('SELECT @@read_only')).rows[0]![0]!)
+  }
+
+  async replaceSession(name: string): Promise<void> {
+    const owner = (await this.query(`SELECT is_used_lock(${this.literal(name)})`)).rows[0]![0]
+    // KILL fails if the session has just ended, or belongs to another user. The epoch fences it in any case.
+    const killed = owner === null ? undefined : await this.query(`KILL ${Number(owner)}`).catch(() => {})
+    await this.query(`SELECT get_lock(${this.literal(name)}, ${killed === undefined ? 0 : 5})`)
+  }
+
+  insert(set: RowSet): Promise<void> {
+    return this.#insert(set, '')
+  }
+
+  upsert(set: RowSet): Promise<void> {
+    const { table, columns, key } = set
+    const nameOf = (column: number): string => this.quote(table.columns[column]!.name)
+    const assign = (column: number): string => `${nameOf(column)} = VALUES(${nameOf(column)})`
+    const first = nameOf(key[0]!)
+    // A conflict in another unique index would update that other row. The subquery turns this into an error.
+    const guard =
+      table.uniqueKeys.length > 1
+        ? `IF(${key.map(assign).join(' AND ')}, ${first}, (SELECT ${first} UNION ALL SELECT ${first}))`
+        : first
+    const assignments = [`${first} = ${guard}`, ...columns.filter((column) => !key.includes(column)).map(assign)]
+    return this.#insert(set, ` ${this.onConflict()} ${assignments.join(', ')}`)
+  }
+
+  /** MySQL has no statement that updates many rows with exact types and reports which of them exist. */
+  async update(set: RowSet): Promise<Row[]> {
+    const { table, columns, key, rows } = set
+    const others = columns.filter((column) => !key.includes(column))
+    const unmatched: Row[] = []
+    for (const row of rows) {
+      const assignments = this.#equalities(table, others.length === 0 ? key : others, row).join(', ')
+      const condition = this.#equalities(table, key, row).join(' AND ')
+      if ((await this.#write(`UPDATE ${this.#nameOf(table)} SET ${assignments} WHERE ${condition}`)) === 0)
+        unmatched.push(row)
+    }
+    return unmatched
+  }
+
+  async delete({ table, key, rows }: RowSet): Promise<void> {
+    for (let start = 0; start < rows.length; start += DELETE_ROWS_MAX) {
+      const conditions = rows
+        .slice(start, start + DELETE_ROWS_MAX)
+        .map((row) => this.#equalities(table, key, row).join(' AND '))
+      await this.#write(`DELETE FROM ${this.#nameOf(table)} WHERE ${conditions.join(' OR ')}`)
+    }
+  }
+
+  async commit(): Promise<void> {
+    await this.query('COMMIT')
+  }
+
+  close(): Promise<void> {
+    return this.#connection.close()
+  }
+
+  /** SHOW does not wait for another task that is creating or altering the table. */
+  async #show(sql: string): ReturnType<Database['query']> {
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await this.query(sql)
+      } catch (error) {
+        if ((error as MysqlError).errno !== CONCURRENT_DDL || attempt === DESCRIBE_ATTEMPTS) throw error
+        await this.query('DO sleep(0.1)')
+      }
+    }
+  }
+
+  #nameOf({ name }: Table): string {
+    return this.quote(name.schema, name.table)
+  }
+
+  #equalities(table: Table, columns: readonly number[], row: Row): string[] {
+    return columns.map(
+      (at) => `${this.quote(table.columns[at]!.name)} = ${this.literal(row[at] ?? null, table.columns[at])}`
+    )
+  }
+
+  /** The server checks permissions when it prepares a statement. */
+  #canPrepare(sql: string): Promise<boolean> {
+    return this.query(`PREPARE probe FROM ${this.literal(sql)}`).then(
+      () => true,
+      (error: MysqlError) => (accessErrors.has(error.errno!) ? false : Promise.reject(error))
+    )
+  }
+
+  async #insert({ table, columns, rows }: RowSet, tail: string): Promise<void> {
+    const names = columns.map((column) => this.quote(table.columns[column]!.name))
+    const head = `INSERT INTO ${this.#nameOf(table)} (${names.join(', ')}) VALUES `
+    // A character takes up to three bytes.
+    const lengthMax = Math.min(STATEMENT_BYTES, this.#packetBytesMax) / 3 - head.length - tail.length
+    let values = ''
+    for (const row of rows) {
+      const tuple = `(${columns.map((column) => this.literal(row[column] ?? null, table.columns[column])).join(',')})`
+      if (values !== '' && values.length + tuple.length >= lengthMax) {
+        await this.#write(head + values + tail)
+        values = ''
+      }
+      values += values === '' ? tuple : `,${tuple}`
+    }
+    await this.#write(head + values + tail)
+  }
+
+  async #write(sql: string): Promise<number> {
+    // The server would close the connection, which would look like its own fault.
+    if (3 * sql.length >= this.#packetBytesMax && Buffer.byteLength(sql) + 1 >= this.#packetBytesMax) {
+      throw new RecordError(`The row is larger than the server's max_allowed_packet of ${this.#packetBytesMax} bytes.`)
+    }
+    const { count, warningCount } = await this.#connection.query(sql).catch((error: MysqlError) => {
+      if (error.errno === SUBQUERY_ROWS) throw new RecordError('Another row has the same value in a unique index.')
+      const isAboutRow = /^2[23]/.test(error.sqlState ?? '') || rowErrors.has(error.errno!)
+      throw isAboutRow ? new RecordError(error.message, { cause: error }) : error
+    })
+    if (warningCount === 0) return count
+    const loss = (await this.query('SHOW WARNINGS')).rows.find(([, code]) => lossWarnings.has(code!))
+    if (loss !== undefined) throw new RecordError(loss[2]!)
+    return count
+  }
+}

@@ -1,0 +1,105 @@
+import { asError } from '@gregor/base'
+import type { AssignedPartition, KafkaOffset } from '../../kit/index.ts'
+import type { Database, TableName } from './database.ts'
+
+export const offsetsTable: TableName = { schema: undefined, table: 'gregor_connect_offsets' }
+
+const DEFINITION = `(
+  connector_id varchar(128) NOT NULL,
+  topic_id varchar(64) NOT NULL,
+  partition_id integer NOT NULL,
+  connector varchar(255) NOT NULL,
+  topic varchar(255) NOT NULL,
+  epoch bigint NOT NULL,
+  next_offset bigint,
+  PRIMARY KEY (connector_id, topic_id, partition_id))`
+
+/** Returns whether the user can use the offsets table, or create it. */
+export async function canStoreOffsets(database: Database): Promise<boolean> {
+  const table = await database.describe(offsetsTable)
+  if (table === undefined) return database.canCreate(offsetsTable)
+  for (const permission of ['SELECT', 'INSERT', 'UPDATE'] as const) {
+    if (!(await database.isAllowed(table, permission))) return false
+  }
+  return true
+}
+
+interface Claim {
+  readonly topicId: string
+  readonly epoch: string
+}
+
+/**
+ * Keeps the next offset of each partition in the target database. A task raises the epoch of its partitions when it
+ * starts, and commits only while the epoch is unchanged. A topic that was created again has a new id, and so new rows.
+ */
+export class StoredOffsets {
+  readonly #database: Database
+  readonly #connector: { readonly id: string; readonly name: string }
+  readonly #claims = new Map<string, Claim>()
+
+  private constructor(database: Database, connector: { readonly id: string; readonly name: string }) {
+    this.#database = database
+    this.#connector = connector
+  }
+
+  /** Returns undefined if the user lacks a permission for the table. */
+  static async open(database: Database, id: string, name: string): Promise<StoredOffsets | undefined> {
+    if (!(await canStoreOffsets(database))) return undefined
+    if ((await database.describe(offsetsTable)) === undefined) {
+      try {
+        await database.query(`CREATE TABLE ${offsetsTable.table} ${DEFINITION}${database.tableOptions}`)
+      } catch (error) {
+        // Another task may have created it at the same time.
+        if ((await database.describe(offsetsTable)) === undefined) throw asError(error)
+      }
+      if (!(await canStoreOffsets(database))) return undefined
+    }
+    return new StoredOffsets(database, { id, name })
+  }
+
+  /** Fences earlier owners of these partitions, and returns the offsets that they have stored. */
+  async claim(partitions: readonly AssignedPartition[]): Promise<KafkaOffset[]> {
+    if (partitions.length === 0) return []
+    const database = this.#database
+    const { id, name } = this.#connector
+    const text = (value: string): string => database.literal(value)
+    const values = partitions.map(
+      ({ topic, topicId, partition }) =>
+        `(${text(id)}, ${text(topicId)}, ${partition}, ${text(name.slice(0, 255))}, ${text(topic)}, 1)`
+    )
+    await database.query('BEGIN')
+    await database.query(
+      `INSERT INTO ${offsetsTable.table} (connector_id, topic_id, partition_id, connector, topic, epoch)
+       VALUES ${values.join(', ')} ${database.onConflict('connector_id, topic_id, partition_id')} epoch = ${offsetsTable.table}.epoch + 1`
+    )
+    const { rows } = await database.query(
+      `SELECT topic_id, partition_id, epoch, next_offset FROM ${offsetsTable.table} WHERE connector_id = ${text(id)}`
+    )
+    await database.commit()
+    const stored = new Map(rows.map((row) => [`${row[0]} ${row[1]}`, row]))
+    return partitions.flatMap(({ topic, topicId, partition }) => {
+      const [, , epoch, offset] = stored.get(`${topicId} ${partition}`)!
+      this.#claims.set(`${topic} ${partition}`, { topicId, epoch: epoch! })
+      return offset === null ? [] : [{ topic, partition, offset: Number(offset) }]
+    })
+  }
+
+  /** Must be the first statement of a transaction, whose row locks then keep a successor waiting until it ends. */
+  async advance(ends: readonly KafkaOffset[]): Promise<void> {
+    if (ends.length === 0) return
+    const database = this.#database
+    const conditions = ends.map(({ topic, partition }) => {
+      const { topicId, epoch } = this.#claims.get(`${topic} ${partition}`)!
+      return `(topic_id = ${database.literal(topicId)} AND partition_id = ${partition} AND epoch = ${BigInt(epoch)})`
+    })
+    const cases = ends.map(({ offset }, index) => `WHEN ${conditions[index]} THEN ${offset}`)
+    const { count } = await database.query(
+      `UPDATE ${offsetsTable.table} SET next_offset = CASE ${cases.join(' ')} END
+       WHERE connector_id = ${database.literal(this.#connector.id)} AND (${conditions.join(' OR ')})`
+    )
+    if (count !== ends.length) {
+      throw new Error(`Another task has taken over a partition, or its row in ${offsetsTable.table} was deleted.`)
+    }
+  }
+}

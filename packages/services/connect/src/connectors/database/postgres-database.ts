@@ -1,0 +1,223 @@
+import { RecordError } from '../../kit/index.ts'
+import type { Cell, Column, ColumnKind, Database, Permission, Row, RowSet, Table, TableName } from './database.ts'
+
+export interface PostgresConnection {
+  query(sql: string, parameters?: readonly Cell[]): Promise<{ readonly rows: Cell[][]; readonly count: number }>
+  close(): Promise<void>
+}
+
+interface PostgresError extends Error {
+  readonly code?: string
+  readonly detail?: string
+  readonly routine?: string
+}
+
+const kinds: readonly (readonly [RegExp, ColumnKind])[] = [
+  [/^(?:smallint|integer|bigint)$/, 'integer'],
+  [/^(?:numeric|money)$/, 'decimal'],
+  [/^(?:real|double precision)$/, 'float'],
+  [/^boolean$/, 'boolean'],
+  [/^bytea$/, 'bytes'],
+  [/^(?:"?bit"?(?: varying)?|varbit)$/, 'bits'],
+  [/^date$/, 'date'],
+  [/^time(?: without time zone)?$/, 'time'],
+  [/^timestamp(?: without time zone)?$/, 'timestamp'],
+  [/^timestamp(?:tz| with time zone)$/, 'timestamptz'],
+  [/^interval$/, 'interval'],
+  [/^jsonb?$/, 'json'],
+  [/(?:^|\.)hstore$/, 'hstore'],
+  [/^point$/, 'point']
+]
+
+const SESSION = `SET TIME ZONE 'UTC'; SET DateStyle = 'ISO, YMD'; SET standard_conforming_strings = on;
+  SET default_transaction_isolation = 'read committed'; SET lock_timeout = '60s';
+  SET idle_in_transaction_session_timeout = '120s'`
+
+/** Resolves domains. An explicit cast to a domain, or to a type with a length, would cut off text without an error. */
+const COLUMNS = `WITH RECURSIVE c AS (
+    SELECT attnum, attname, attgenerated, atttypid AS type, atttypmod AS typmod FROM pg_attribute
+    WHERE attrelid = to_regclass($1) AND attnum > 0 AND NOT attisdropped
+    UNION ALL
+    SELECT attnum, attname, attgenerated, typbasetype, typtypmod FROM c JOIN pg_type t ON t.oid = type AND typtype = 'd')
+  SELECT attname, format_type(type, -1), format_type(type, typmod), attgenerated
+  FROM c JOIN pg_type t ON t.oid = type AND typtype <> 'd' ORDER BY attnum`
+
+const UNIQUE_KEYS = `SELECT (SELECT json_agg(attname) FROM pg_attribute
+    WHERE attrelid = indrelid AND attnum = ANY ((indkey::int2[])[0:indnkeyatts - 1]))
+  FROM pg_index WHERE indrelid = to_regclass($1) AND indisunique AND indisvalid AND indpred IS NULL AND indexprs IS NULL`
+
+/** Class 22 is for data and 23 for constraints. 21000 is a key that occurs twice, and 44000 a view's check option. */
+const ROW_CODES = /^(?:22|23|21000|44000)/
+/** Code 54000 also means that transaction ids have run out, so only these sources of it are about a row's size. */
+const SIZE_CHECKS = /^(?:index_form_tuple|_bt_check_third_page|RelationGetBufferForTuple)/
+
+function classified(error: PostgresError): never {
+  const { code = '', routine = '', message, detail } = error
+  const isAboutRow = ROW_CODES.test(code) || (code === '54000' && SIZE_CHECKS.test(routine))
+  if (!isAboutRow) throw error
+  throw new RecordError(detail === undefined ? message : `${message}. ${detail}`, { cause: error })
+}
+
+/** Sends each column as one array of text, so that a statement has the same plan for any number of rows. */
+export class PostgresDatabase implements Database {
+  readonly tableOptions = ''
+  readonly #connection: PostgresConnection
+
+  private constructor(connection: PostgresConnection) {
+    this.#connection = connection
+  }
+
+  static async open(connection: PostgresConnection, schema: string | undefined): Promise<PostgresDatabase> {
+    await connection.query(SESSION)
+    if (schema !== undefined) await connection.query("SELECT set_config('search_path', $1, false)", [schema])
+    return new PostgresDatabase(connection)
+  }
+
+  quote(...parts: readonly (string | undefined)[]): string {
+    return parts.flatMap((part) => (part === undefined ? [] : `"${part.replaceAll('"', '""')}"`)).join('.')
+  }
+
+  literal(cell: Cell, column?: Column): string {
+    return cell === null
+      ? 'NULL'
+      : `'${column !== undefined && isBytes(column) ? '\\x' : ''}${cell.replaceAll("'", "''")}'`
+  }
+
+  onConflict(key: string): string {
+    return `ON CONFLICT (${key}) DO UPDATE SET`
+  }
+
+  query(sql: string): ReturnType<Database['query']> {
+    return this.#connection.query(sql)
+  }
+
+  columnOfType(definition: string): Column {
+    const [modifier = '', first, second] = /\((\d+)(?:,(-?\d+))?\)/.exec(definition) ?? []
+    const type = definition.replace(modifier, '')
+    const kind = kinds.find(([pattern]) => pattern.test(type.replace(/\[\]$/, '')))?.[1] ?? 'text'
+    const scale = kind === 'decimal' ? second : type === 'bit varying' ? undefined : first
+    const isArray = type.endsWith('[]')
+    return { name: '', type, kind, isArray, scale: scale === undefined ? undefined : Number(scale), isGenerated: false }
+  }
+
+  async describe(name: TableName): Promise<Table | undefined> {
+    const quoted = [this.quote(name.schema, name.table)]
+    const { rows } = await this.#connection.query(COLUMNS, quoted)
+    if (rows.length === 0) return undefined
+    const columns = rows.map(([column, type, definition, generated]) => ({
+      ...this.columnOfType(definition!),
+      name: column!,
+      type: type!,
+      isGenerated: generated !== ''
+    }))
+    const keys = await this.#connection.query(UNIQUE_KEYS, quoted)
+    return { name, columns, uniqueKeys: keys.rows.map(([names]) => JSON.parse(names!) as string[]) }
+  }
+
+  isAllowed({ name }: Table, permission: Permission): Promise<boolean> {
+    const check = permission === 'DELETE' ? 'has_table_privilege' : 'has_any_column_privilege'
+    return this.#isTrue(`SELECT ${check}($1, $2)`, [this.quote(name.schema, name.table), permission])
+  }
+
+  canCreate({ schema }: TableName): Promise<boolean> {
+    const sql =
+      "SELECT has_schema_privilege(oid, 'CREATE') FROM pg_namespace WHERE nspname = coalesce($1, current_schema)"
+    return this.#isTrue(sql, [schema ?? null])
+  }
+
+  isReadOnly(): Promise<boolean> {
+    return this.#isTrue("SELECT current_setting('transaction_read_only')::boolean", [])
+  }
+
+  async replaceSession(name: string): Promise<void> {
+    await this.#connection.query(
+      'SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = $1 AND usename = current_user AND pid <> pg_backend_pid()',
+      [name]
+    )
+    await this.#connection.query("SELECT set_config('application_name', $1, false)", [name])
+  }
+
+  async insert(set: RowSet): Promise<void> {
+    await this.#write(set, this.#insertOf(set))
+  }
+
+  async upsert(set: RowSet): Promise<void> {
+    const nameOf = (column: number): string => this.quote(set.table.columns[column]!.name)
+    const key = set.key.map(nameOf).join(', ')
+    const assignments = othersOf(set).map((column) => `${nameOf(column)} = excluded.${nameOf(column)}`)
+    const conflict =
+      assignments.length === 0 ? `ON CONFLICT (${key}) DO NOTHING` : `${this.onConflict(key)} ${assignments.join(', ')}`
+    await this.#write(set, `${this.#insertOf(set)} ${conflict}`)
+  }
+
+  async update(set: RowSet): Promise<Row[]> {
+    const others = othersOf(set)
+    const assignments = this.#equalities(set, others.length === 0 ? set.key : others, '').join(', ')
+    const sql = `UPDATE ${this.#nameOf(set)} SET ${assignments} FROM ${sourceOf(set)} WHERE ${this.#match(set)} RETURNING v.n`
+    const matched = new Set((await this.#write(set, sql)).map(([position]) => Number(position) - 1))
+    return set.rows.filter((_, index) => !matched.has(index))
+  }
+
+  async delete(set: RowSet): Promise<void> {
+    await this.#write(set, `DELETE FROM ${this.#nameOf(set)} USING ${sourceOf(set)} WHERE ${this.#match(set)}`)
+  }
+
+  /** Deferred constraints are checked here. */
+  async commit(): Promise<void> {
+    await this.query('COMMIT').catch(classified)
+  }
+
+  close(): Promise<void> {
+    return this.#connection.close()
+  }
+
+  async #isTrue(sql: string, parameters: readonly Cell[]): Promise<boolean> {
+    return (await this.#connection.query(sql, parameters)).rows[0]?.[0] === 't'
+  }
+
+  #nameOf({ table: { name } }: RowSet): string {
+    return `${this.quote(name.schema, name.table)} AS t`
+  }
+
+  #equalities({ table }: RowSet, columns: readonly number[], prefix: string): string[] {
+    return columns.map((column) => `${prefix}${this.quote(table.columns[column]!.name)} = ${valueOf(table, column)}`)
+  }
+
+  #match(set: RowSet): string {
+    return this.#equalities(set, set.key, 't.').join(' AND ')
+  }
+
+  #insertOf(set: RowSet): string {
+    const { table, columns } = set
+    const names = columns.map((column) => this.quote(table.columns[column]!.name))
+    const values = columns.map((column) => valueOf(table, column))
+    const list = names.length === 0 ? '' : `(${names.join(', ')}) OVERRIDING SYSTEM VALUE`
+    return `INSERT INTO ${this.#nameOf(set)} ${list} SELECT ${values.join(', ')} FROM ${sourceOf(set)}`
+  }
+
+  async #write({ columns, rows }: RowSet, sql: string): Promise<Cell[][]> {
+    const parameters = columns.map((column) => arrayOf(rows, column))
+    return (await this.#connection.query(sql, parameters).catch(classified)).rows
+  }
+}
+
+const isBytes = ({ kind, isArray }: Column): boolean => kind === 'bytes' && !isArray
+const othersOf = ({ columns, key }: RowSet): number[] => columns.filter((column) => !key.includes(column))
+
+function valueOf({ columns }: Table, index: number): string {
+  return isBytes(columns[index]!) ? `decode(v.c${index}, 'hex')` : `v.c${index}::${columns[index]!.type}`
+}
+
+function sourceOf({ columns, rows }: RowSet): string {
+  if (columns.length === 0) return `generate_series(1, ${rows.length})`
+  const arrays = columns.map((_, index) => `$${index + 1}::text[]`)
+  return `unnest(${arrays.join(', ')}) WITH ORDINALITY AS v(${columns.map((column) => `c${column}`).join(', ')}, n)`
+}
+
+function arrayOf(rows: readonly Row[], column: number): string {
+  const items = rows.map((row) => {
+    const cell = row[column] ?? null
+    return cell === null ? 'NULL' : `"${/["\\]/.test(cell) ? cell.replaceAll(/["\\]/g, '\\$&') : cell}"`
+  })
+  return `{${items.join(',')}}`
+}

@@ -1,0 +1,173 @@
+import { JsonNumber, parseDecimal, scaledInteger, shortestFloat } from '@gregor/schemas'
+import { logicalTypes, RecordError, type Schema, type Value } from '../../../kit/index.ts'
+import { bufferOf, fieldOf, isList, isMap, logicalText, plainJson, temporalOf } from '../../../values/index.ts'
+import type { Engine } from '../config/jdbc-url.ts'
+import type { Column } from '../database.ts'
+import { fitTemporal, temporalCell, untypedTemporal } from './times.ts'
+
+/** Converts a value that is not null to the text that the database reads, or throws a RecordError. */
+export type Encoder = (value: Value) => string
+
+export interface Conversion {
+  readonly engine: Engine
+  readonly schema: Schema | null
+  readonly column: Column
+  /** The value is part of a Debezium change event, whose conventions apply even without a schema. */
+  readonly isEnvelope: boolean
+}
+
+const INTEGER_DIGITS_MAX = 20
+const BASE64 = /^[A-Za-z\d+/]*={0,2}$/
+
+const isNumber = (value: Value): boolean =>
+  typeof value === 'number' || typeof value === 'bigint' || value instanceof JsonNumber
+const quoted = (text: string): string => `"${text.replaceAll(/["\\]/g, '\\$&')}"`
+
+export function encoderOf(conversion: Conversion): Encoder {
+  const { engine, schema, column, isEnvelope } = conversion
+  const text = textEncoder(schema, engine)
+  if (column.isArray) return arrayEncoder(conversion, text)
+  const isTemporal = schema !== null && temporalOf(schema) !== undefined
+  switch (column.kind) {
+    case 'integer':
+    case 'decimal':
+    case 'float':
+      return numberEncoder(conversion, isTemporal ? textEncoder(null, engine) : text)
+    case 'date':
+    case 'time':
+    case 'timestamp':
+    case 'timestamptz':
+      return (value) => {
+        const iso = !isTemporal && isNumber(value) ? untypedTemporal(value, column, isEnvelope) : text(value)
+        return fitTemporal(iso, column, engine)
+      }
+    case 'interval': {
+      const isNanos = schema?.name === 'io.debezium.time.NanoDuration'
+      const isMicros = schema?.name === 'io.debezium.time.MicroDuration' || (schema === null && isEnvelope)
+      if (isNanos) return (value) => `${BigInt(value as number | bigint) / 1000n} microseconds`
+      return (value) => (isMicros && isNumber(value) ? `${text(value)} microseconds` : text(value))
+    }
+    case 'bytes':
+      return (value) => bytesOf(schema, value, text).toString('hex')
+    case 'bits':
+      return (value) => bitsOf(conversion, value, text)
+    case 'json':
+      return (value) => {
+        // Debezium sends a JSON column as a string. Any other string is itself the JSON value.
+        const isDocument = typeof value === 'string' && (isEnvelope || isJsonText(schema, value))
+        return isDocument ? text(value) : plainJson(schema, value)
+      }
+    case 'hstore':
+      return (value) => hstoreOf(value, text)
+    case 'point':
+      return (value) => {
+        const [x, y] = ['x', 'y'].map((name) => fieldOf(schema, value, name)?.value)
+        return x === undefined || y === undefined ? text(value) : `(${plainJson(null, x)},${plainJson(null, y)})`
+      }
+    case 'boolean':
+    case 'text':
+      return text
+  }
+}
+
+function isJsonText(schema: Schema | null, text: string): boolean {
+  if (schema?.name === 'io.debezium.data.Json') return true
+  try {
+    return /^\s*[[{]/.test(text) && JSON.parse(text) !== undefined
+  } catch {
+    return false
+  }
+}
+
+function textEncoder(schema: Schema | null, engine: Engine): Encoder {
+  const temporal = schema === null ? undefined : temporalOf(schema)
+  if (temporal !== undefined) {
+    const zone = schema!.name === logicalTypes.timestamp ? 'Z' : ''
+    return (value) => temporalCell(temporal, value as number | bigint) + zone
+  }
+  const logical = schema === null ? undefined : logicalText(schema)
+  if (logical !== undefined) return logical
+  if (schema?.type === 'float32') return (value) => String(shortestFloat(Math.fround(value as number)))
+  const invalid = engine === 'postgres' ? /[\0\p{Surrogate}]/u : /\p{Surrogate}/u
+  return (value) => {
+    if (typeof value === 'string') {
+      if (!invalid.test(value)) return value
+      const isNul = engine === 'postgres' && value.includes('\0')
+      throw new RecordError(isNul ? 'Postgres cannot store a NUL character.' : 'The text is not valid Unicode.')
+    }
+    if (typeof value !== 'object') return Object.is(value, -0) ? '-0' : String(value)
+    if (value instanceof JsonNumber) return value.text
+    return value instanceof Uint8Array ? bufferOf(value).toString('base64') : plainJson(schema, value)
+  }
+}
+
+/** Both databases round surplus decimal places without an error, and MySQL compares any other text as 0. */
+function numberEncoder({ engine, column }: Conversion, text: Encoder): Encoder {
+  const scale = column.kind === 'integer' ? 0 : column.scale
+  const fraction = scale === undefined ? '(?:\\.\\d+)?' : scale > 0 ? `(?:\\.\\d{1,${scale}})?` : ''
+  const usual = new RegExp(`^-?(?:0|[1-9]\\d*)${fraction}$`)
+  return (value) => {
+    if (typeof value === 'boolean' && column.kind === 'integer') return value ? '1' : '0'
+    const given = text(value)
+    if (usual.test(given)) return given
+    const number = parseDecimal(given)
+    if (number === undefined) {
+      if (engine === 'postgres' && /^(?:NaN|[+-]?Inf(?:inity)?)$/i.test(given)) return given
+      // These are the names that Debezium uses when it writes decimals as strings.
+      const [, sign] = /^(POSITIVE|NEGATIVE)_INFINITY$/.exec(given) ?? []
+      if (engine === 'postgres' && sign !== undefined) return sign === 'POSITIVE' ? 'Infinity' : '-Infinity'
+      throw new RecordError('The value is not a number that the column can store.')
+    }
+    if (scale !== undefined && -number.exponent > scale) {
+      throw new RecordError(`The column keeps only ${scale} decimal places, so digits would be lost.`)
+    }
+    if (column.kind !== 'integer') return given
+    const integer = scaledInteger(number, 0, INTEGER_DIGITS_MAX)
+    if (integer === undefined) throw new RecordError('The number is out of range.')
+    return String(integer)
+  }
+}
+
+function bytesOf(schema: Schema | null, value: Value, text: Encoder): Buffer {
+  if (value instanceof Uint8Array) return bufferOf(value)
+  if (schema !== null) return Buffer.from(typeof value === 'string' ? value : text(value))
+  if (typeof value === 'string' && value.length % 4 === 0 && BASE64.test(value)) return Buffer.from(value, 'base64')
+  throw new RecordError('Without a schema, bytes must be a base64 string.')
+}
+
+/** Debezium writes a bit string as a little-endian integer, and a single bit as a boolean. */
+function bitsOf({ schema, column, isEnvelope }: Conversion, value: Value, text: Encoder): string {
+  if (typeof value === 'boolean') return value ? '1' : '0'
+  if (value instanceof Uint8Array || (schema === null && isEnvelope)) {
+    const hex = Buffer.from(bytesOf(schema, value, text).toReversed()).toString('hex')
+    return BigInt(`0x0${hex}`)
+      .toString(2)
+      .padStart(column.scale ?? 0, '0')
+  }
+  if (typeof value === 'string' && /^[01]*$/.test(value)) return value
+  throw new RecordError('A bit string must consist of 0 and 1.')
+}
+
+function hstoreOf(value: Value, text: Encoder): string {
+  let entries: Iterable<readonly [Value, Value]>
+  if (isMap(value)) entries = value
+  else if (typeof value === 'string' && isJsonText(null, value)) entries = Object.entries(JSON.parse(value) as object)
+  else throw new RecordError('The value is not a map.')
+  const part = (item: Value): string => (item === null ? 'NULL' : quoted(text(item)))
+  return Array.from(entries, ([key, item]) => `${part(key)}=>${part(item)}`).join(',')
+}
+
+function arrayEncoder(conversion: Conversion, text: Encoder): Encoder {
+  const { column } = conversion
+  let { schema } = conversion
+  while (schema?.type === 'array') schema = schema.items
+  const item = encoderOf({ ...conversion, schema, column: { ...column, isArray: false } })
+  const prefix = column.kind === 'bytes' ? '\\x' : ''
+  const element = (value: Value): string => {
+    if (value === null) return 'NULL'
+    const isNested = isList(value) && schema?.type !== 'struct' && column.kind !== 'json'
+    return isNested ? list(value) : quoted(prefix + item(value))
+  }
+  const list = (values: readonly Value[]): string => `{${values.map(element).join(',')}}`
+  return (value) => (isList(value) ? list(value) : text(value))
+}

@@ -1,0 +1,139 @@
+import { LruMap } from '@gregor/base'
+import { RecordError, type Schema, type SinkRecord, type Value } from '../../../kit/index.ts'
+import { fieldOf } from '../../../values/index.ts'
+import type { Settings } from '../config/settings.ts'
+import type { TableName } from '../database.ts'
+import { cached, FieldLists, type Fields, noFields, type Shape, shapeOf } from './shapes.ts'
+import { sourceFieldsOf, tableNameOf } from './table-names.ts'
+
+/** What a record does to a table. `create` is a write that a change event has marked as a new row. */
+export interface Change {
+  readonly action: 'create' | 'write' | 'delete' | 'truncate'
+  readonly table: TableName
+  readonly shape: Shape
+  /** One for each field of the shape. */
+  readonly values: readonly Value[]
+}
+
+interface Route {
+  readonly table: TableName
+  /** By the fields of the key, then by those of the value. */
+  readonly shapes: Record<'envelope' | 'flat', WeakMap<Fields, WeakMap<Fields, Shape>>>
+}
+
+const actions = new Map<Value | undefined, Change['action']>([
+  ['c', 'create'],
+  ['r', 'write'],
+  ['u', 'write'],
+  ['d', 'delete'],
+  ['t', 'truncate']
+])
+const emptyShape: Shape = { fields: noFields, keyCount: 0, positions: [], isEnvelope: true }
+const CACHED_ROUTES = 10_000
+
+const valuesOf = (value: Value): readonly Value[] => (value instanceof Map ? [...value.values()] : (value as Value[]))
+
+/** Interprets records: Debezium's change events, tombstones, and structs or JSON objects that are rows. */
+export class ChangeReader {
+  readonly #settings: Settings
+  readonly #sourceFields: readonly string[]
+  readonly #coordinates: Fields
+  readonly #keys = new FieldLists()
+  readonly #rows = new FieldLists()
+  readonly #routes = new LruMap<Route>(CACHED_ROUTES)
+
+  constructor(settings: Settings) {
+    this.#settings = settings
+    this.#sourceFields = sourceFieldsOf(settings.nameFormat)
+    this.#coordinates = (['topic', 'partition', 'offset'] as const).map((part, index) => ({
+      name: settings.keyFields[index] ?? `__connect_${part}`,
+      schema: { type: (['string', 'int32', 'int64'] as const)[index]!, optional: false }
+    }))
+  }
+
+  /** Returns `skipped` for a delete or truncate that is turned off, and `redundant` for a record without an effect. */
+  read(record: SinkRecord): Change | 'skipped' | 'redundant' {
+    const { valueSchema, value } = record
+    if (value === null) {
+      // A tombstone has no source fields. The delete event before it has deleted the row.
+      if (this.#sourceFields.length > 0) return 'redundant'
+      return this.#isApplied('delete') ? this.#change(record, 'delete', null, null, false) : 'skipped'
+    }
+    const op = fieldOf(valueSchema, value, 'op')
+    const after = op && fieldOf(valueSchema, value, 'after')
+    if (after === undefined || fieldOf(valueSchema, value, 'source') === undefined) {
+      return this.#change(record, 'write', valueSchema, value, false)
+    }
+    const action = actions.get(op!.value)
+    if (action === undefined) throw new RecordError('The op of the change event is not c, r, u, d or t.')
+    if (action === 'create' || action === 'write') return this.#change(record, action, after.schema, after.value, true)
+    if (!this.#isApplied(action)) return 'skipped'
+    if (action === 'delete') return this.#change(record, action, null, null, true)
+    return { action, table: this.#routeOf(record).table, shape: emptyShape, values: [] }
+  }
+
+  #isApplied(action: 'delete' | 'truncate'): boolean {
+    const { onDelete, onTruncate, flavor } = this.#settings
+    const setting = action === 'delete' ? onDelete : onTruncate
+    if (setting !== 'reject') return setting === 'apply'
+    const advice =
+      flavor === 'confluent' && action === 'truncate'
+        ? 'Only the connector class database-sink can apply it.'
+        : `Set ${action}.enabled=true to apply such records${flavor === 'confluent' ? '' : ', or false to skip them'}.`
+    throw new RecordError(`The record ${action}s ${action === 'delete' ? 'a row' : 'its table'}. ${advice}`)
+  }
+
+  #change(
+    record: SinkRecord,
+    action: Change['action'],
+    schema: Schema | null,
+    row: Value,
+    isEnvelope: boolean
+  ): Change {
+    const fields = action === 'delete' ? noFields : row === null ? undefined : this.#rows.of(schema, row)
+    if (fields === undefined) {
+      throw new RecordError("The record's value is not a struct or a JSON object. Check value.converter.")
+    }
+    const [keyFields, keyValues] = this.#keyOf(record)
+    const { table, shapes } = this.#routeOf(record)
+    const byValue = cached(shapes[isEnvelope ? 'envelope' : 'flat'], keyFields, () => new WeakMap<Fields, Shape>())
+    const shape = cached(byValue, fields, () => shapeOf(this.#settings, record.topic, keyFields, fields, isEnvelope))
+    const rowValues = row === null ? [] : valuesOf(row)
+    const keyCount = keyValues.length
+    const values = shape.positions.map((at) => (at < keyCount ? keyValues[at] : rowValues[at - keyCount]) ?? null)
+    return { action, table, shape, values }
+  }
+
+  #keyOf({ keySchema, key, origin }: SinkRecord): [Fields, readonly Value[]] {
+    const { keyMode, keyFields } = this.#settings
+    if (keyMode === 'kafka') return [this.#coordinates, [origin.topic, origin.partition, origin.offset]]
+    if (keyMode !== 'record_key') return [noFields, []]
+    if (key === null) throw new RecordError('The record has no key, but the primary key mode is record_key.')
+    const fields = this.#keys.of(keySchema, key)
+    if (fields !== undefined) return [fields, valuesOf(key)]
+    if (keyFields.length !== 1) {
+      throw new RecordError("The record's key is a single value. Name its column in pk.fields or primary.key.fields.")
+    }
+    return [this.#keys.single(keyFields[0]!, keySchema), [key]]
+  }
+
+  #routeOf(record: SinkRecord): Route {
+    const source = this.#sourceFields.length === 0 ? undefined : this.#sourceOf(record)
+    const id = source === undefined ? record.topic : JSON.stringify([record.topic, ...source.values()])
+    return cached(this.#routes, id, () => ({
+      table: tableNameOf(this.#settings, record.topic, source),
+      shapes: { envelope: new WeakMap(), flat: new WeakMap() }
+    }))
+  }
+
+  #sourceOf({ valueSchema, value }: SinkRecord): Map<string, string> {
+    const source = fieldOf(valueSchema, value, 'source')
+    const entries = this.#sourceFields.map((name) => {
+      const text = source && fieldOf(source.schema, source.value, name)?.value
+      if (typeof text !== 'string')
+        throw new RecordError(`The table name needs source.${name}, which the record lacks.`)
+      return [name, text] as const
+    })
+    return new Map(entries)
+  }
+}

@@ -1,0 +1,88 @@
+import { JsonNumber } from '@gregor/schemas'
+import { logicalTypes, type Schema, type Value } from '../../../kit/index.ts'
+import { scaleOf, temporalOf, variableScaleDecimal } from '../../../values/index.ts'
+import type { Engine } from '../config/jdbc-url.ts'
+
+/** The type in Postgres and in MySQL. */
+type Types = readonly [postgres: string, mysql: string]
+
+const json: Types = ['jsonb', 'json']
+const anyNumber: Types = ['numeric', 'decimal(65,30)']
+const instant: Types = ['timestamptz', 'datetime(6)']
+const temporal = {
+  date: ['date', 'date'],
+  time: ['time', 'time(6)'],
+  timestamp: ['timestamp', 'datetime(6)']
+} satisfies Record<string, Types>
+
+const physical = {
+  int8: ['smallint', 'tinyint'],
+  int16: ['smallint', 'smallint'],
+  int32: ['integer', 'int'],
+  int64: ['bigint', 'bigint'],
+  float32: ['real', 'float'],
+  float64: ['double precision', 'double'],
+  boolean: ['boolean', 'boolean'],
+  string: ['text', 'longtext'],
+  bytes: ['bytea', 'longblob'],
+  array: json,
+  map: json,
+  struct: json
+} satisfies Record<Schema['type'], Types>
+
+const logical = new Map<string | undefined, Types>([
+  [variableScaleDecimal, anyNumber],
+  ['io.debezium.data.Json', json],
+  ['io.debezium.data.Uuid', ['uuid', 'char(36)']],
+  ['io.debezium.data.Xml', ['xml', 'longtext']],
+  ['io.debezium.data.geometry.Point', ['point', 'json']],
+  ['io.debezium.time.Interval', ['interval', 'varchar(64)']],
+  ['io.debezium.time.IsoDate', temporal.date],
+  ['io.debezium.time.IsoTime', temporal.time],
+  ['io.debezium.time.IsoTimestamp', temporal.timestamp],
+  ['io.debezium.time.MicroDuration', ['interval', 'bigint']],
+  ['io.debezium.time.NanoDuration', ['interval', 'bigint']],
+  ['io.debezium.time.ZonedTime', ['timetz', 'varchar(32)']],
+  ['io.debezium.time.ZonedTimestamp', instant]
+])
+
+/** MySQL indexes only columns with a maximum length. Three of these fit into one key. */
+const mysqlKeys = new Map([
+  ['longtext', 'varchar(255)'],
+  ['longblob', 'varbinary(255)']
+])
+
+/** Chooses the type of a new column. Without a schema, `sample` is a value of the field that is not null. */
+export function columnType(engine: Engine, schema: Schema | null, sample: Value, isKey: boolean): string {
+  const [postgres, mysql] = schema === null ? typesOfValue(sample, isKey) : typesOfSchema(schema)
+  return engine === 'postgres' ? postgres : ((isKey ? mysqlKeys.get(mysql) : undefined) ?? mysql)
+}
+
+function typesOfSchema(schema: Schema): Types {
+  const time = temporalOf(schema)
+  if (time !== undefined) return temporal[time.kind]
+  if (schema.name === logicalTypes.decimal) {
+    const scale = scaleOf(schema)
+    return ['numeric', scale >= 0 && scale <= 30 ? `decimal(65,${scale})` : 'longtext']
+  }
+  if (schema.name === 'io.debezium.data.Bits') {
+    const length = Number(schema.parameters?.['length'])
+    return length >= 1 && length <= 64 ? [`bit(${length})`, `bit(${length})`] : ['varbit', 'longblob']
+  }
+  if (schema.type === 'array' && schema.items.type !== 'array') {
+    const [item] = typesOfSchema(schema.items)
+    return item === 'jsonb' ? json : [`${item}[]`, 'json']
+  }
+  return logical.get(schema.name) ?? physical[schema.type]
+}
+
+function typesOfValue(value: Value, isKey: boolean): Types {
+  if (typeof value === 'string') return physical.string
+  if (typeof value === 'boolean') return physical.boolean
+  if (value instanceof Uint8Array) return physical.bytes
+  if (typeof value === 'object' && !(value instanceof JsonNumber)) return json
+  // A price of 10 can be followed by one of 10.5, so only a key is assumed to remain an integer.
+  return isKey && /^-?\d{1,18}$/.test(value instanceof JsonNumber ? value.text : String(value))
+    ? physical.int64
+    : anyNumber
+}

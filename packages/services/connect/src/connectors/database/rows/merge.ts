@@ -1,0 +1,136 @@
+import type { Settings } from '../config/settings.ts'
+import type { Row, RowSet, Table } from '../database.ts'
+import type { Change } from './changes.ts'
+import type { MappedRow, Mapping } from './mapping.ts'
+
+export type Step =
+  | { readonly action: 'truncate'; readonly table: Table }
+  /** A patch is an insert or upsert that leaves out large values. */
+  | { readonly action: 'delete' | 'insert' | 'upsert' | 'update' | 'patch'; readonly set: RowSet }
+
+interface Entry {
+  readonly exactKey: string
+  deleted: Row | undefined
+  written: MappedRow | undefined
+}
+
+/** Changes to one table in which each key occurs once, so that their order does not matter. */
+interface Round {
+  readonly key: readonly number[]
+  readonly entries: Map<string | number, Entry>
+}
+
+/**
+ * Merges the changes to one table by key, because Postgres rejects an upsert that has a key twice. If the new order
+ * breaks a constraint, the runtime halves the batch, which restores the original order as far as necessary.
+ */
+export class TableChanges {
+  readonly #table: Table
+  readonly #mode: Settings['insertMode']
+  readonly #steps: Step[] = []
+  #round: Round | undefined
+
+  constructor(table: Table, mode: Settings['insertMode']) {
+    this.#table = table
+    this.#mode = mode
+  }
+
+  add(change: Change, mapping: Mapping): void {
+    if (change.action === 'truncate') {
+      this.#endRound()
+      this.#steps.push({ action: 'truncate', table: this.#table })
+      return
+    }
+    const mapped = mapping.map(change)
+    const entry = this.#entryOf(mapping.key, mapped.row)
+    const { written } = entry
+    if (change.action === 'delete') {
+      entry.deleted = mapped.row
+      entry.written = undefined
+    } else if (written === undefined) entry.written = mapped
+    else {
+      // A column that the later change leaves out keeps the value of the earlier one.
+      const row = mapped.row.map((cell, index) => (cell === undefined ? written.row[index] : cell))
+      entry.written = { row, isPartial: mapped.isPartial && written.isPartial }
+    }
+  }
+
+  steps(): Step[] {
+    this.#endRound()
+    return this.#steps
+  }
+
+  #entryOf(key: readonly number[], row: Row): Entry {
+    if (this.#round !== undefined && this.#round.key !== key && String(this.#round.key) !== String(key))
+      this.#endRound()
+    this.#round ??= { key, entries: new Map() }
+    const { entries } = this.#round
+    const exactKey = key.length === 1 ? row[key[0]!]! : JSON.stringify(key.map((column) => row[column]))
+    const id = key.length === 0 ? entries.size : this.#looseKey(key, row)
+    const entry = entries.get(id)
+    if (entry === undefined) {
+      const created = { exactKey, deleted: undefined, written: undefined }
+      entries.set(id, created)
+      return created
+    }
+    // Inserts are never merged, so that the database can reject a duplicate.
+    if (entry.exactKey === exactKey && (this.#mode !== 'insert' || entry.written === undefined)) return entry
+    this.#endRound()
+    return this.#entryOf(key, row)
+  }
+
+  /** Is the same for keys that the database may regard as equal, such as `É ` and `e`, or `1.0` and `1`. */
+  #looseKey(key: readonly number[], row: Row): string {
+    let id = ''
+    for (const column of key) {
+      const cell = row[column]!
+      const { kind } = this.#table.columns[column]!
+      if (kind === 'integer') id += `${cell},`
+      else if (kind === 'decimal' || kind === 'float') id += `${Number(cell)},`
+      else
+        id += `${cell
+          .normalize('NFKD')
+          .replaceAll(/\p{Mark}/gu, '')
+          .toUpperCase()
+          .trimEnd()},`
+    }
+    return id
+  }
+
+  #endRound(): void {
+    if (this.#round === undefined) return
+    const { key, entries } = this.#round
+    this.#round = undefined
+    const [deleted, whole, partial]: [Row[], Row[], Row[]] = [[], [], []]
+    for (const entry of entries.values()) {
+      if (entry.deleted !== undefined) deleted.push(entry.deleted)
+      if (entry.written === undefined) continue
+      const isPatch = entry.written.isPartial && this.#mode !== 'update'
+      ;(isPatch ? partial : whole).push(entry.written.row)
+    }
+    for (const [action, rows] of [
+      ['delete', deleted],
+      [this.#mode, whole],
+      ['patch', partial]
+    ] as const) {
+      for (const set of rowSets(this.#table, key, rows)) this.#steps.push({ action, set })
+    }
+  }
+}
+
+/** Groups rows by the columns that they have. */
+function rowSets(table: Table, key: readonly number[], rows: readonly Row[]): Iterable<RowSet> {
+  const sets = new Map<string, RowSet & { rows: Row[] }>()
+  let last: Row[] = []
+  for (const row of rows) {
+    const previous = last[0]
+    if (previous === undefined || row.some((cell, index) => (cell === undefined) !== (previous[index] === undefined))) {
+      const columns = [...row.keys()].filter((index) => row[index] !== undefined)
+      const set = sets.get(String(columns)) ?? { table, key, columns, rows: [] }
+      sets.set(String(columns), set)
+      last = set.rows
+    }
+    last.push(row)
+  }
+  return sets.values()
+}

@@ -1,0 +1,57 @@
+import { RecordError, type Value } from '../../../kit/index.ts'
+import type { Settings } from '../config/settings.ts'
+import { type Table, tableText } from '../database.ts'
+import type { Change } from './changes.ts'
+import { columnType } from './column-types.ts'
+import { columnIndex } from './mapping.ts'
+import { placeholderTest } from './placeholder.ts'
+import type { RowField, Shape } from './shapes.ts'
+import { foldName, nameProblem } from './table-names.ts'
+
+export interface NewColumn extends RowField {
+  readonly type: string
+}
+
+/**
+ * Returns the columns that a table lacks for these changes, beginning with the key. A table that does not exist yet
+ * has no columns. `missingOf` returns the positions of a shape's fields that have no column.
+ */
+export function newColumns(
+  settings: Settings,
+  table: Table,
+  changes: readonly Change[],
+  missingOf: (shape: Shape) => readonly number[]
+): NewColumn[] {
+  const { engine } = settings.url
+  const columns = new Map<string, NewColumn & { readonly isGuess: boolean }>()
+  let isPlaceholder: ((value: Value) => boolean) | undefined
+  for (const { shape, values } of changes) {
+    for (const index of missingOf(shape)) {
+      const { schema, name: field } = shape.fields[index]!
+      const name = foldName(field, settings)
+      if (columns.get(name)?.isGuess === false) continue
+      if (!settings.canEvolve && table.columns.length > 0) throw missingColumn(settings, table, field)
+      const [value, isKey] = [values[index]!, index < shape.keyCount]
+      if (isKey && value === null) throw new RecordError(`The primary key field ${field} is null.`)
+      isPlaceholder ??= placeholderTest(settings.placeholder)
+      // Such a value does not reveal a type. If possible, its column is added later, and is null until then.
+      const isGuess = schema === null && !isKey && (value === null || isPlaceholder(value))
+      if (isGuess && settings.canEvolve) continue
+      const problem = nameProblem(name, engine)
+      if (problem !== undefined) throw new RecordError(`The field name ${JSON.stringify(field)} ${problem}.`)
+      const known = [...columns.values()]
+      const similar = columns.has(name) ? undefined : known[columnIndex(known, name)]
+      // Names that differ in case share a column, unless one record has both and the database can keep them apart.
+      if (similar && !(engine === 'postgres' && shape.fields.some((other) => other.name === similar.name))) continue
+      columns.set(name, { name, schema, isGuess, type: columnType(engine, schema, isGuess ? '' : value, isKey) })
+    }
+  }
+  return [...columns.values()]
+}
+
+function missingColumn({ flavor }: Settings, { name }: Table, field: string): RecordError {
+  const setting = flavor === 'debezium' ? 'schema.evolution=basic' : 'auto.evolve=true'
+  return new RecordError(
+    `The table ${tableText(name)} has no column for the field ${field}. Add the column, set ${setting}, or filter the field out.`
+  )
+}

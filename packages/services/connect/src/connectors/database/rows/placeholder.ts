@@ -1,0 +1,31 @@
+import { createHash } from 'node:crypto'
+import { JsonNumber } from '@gregor/schemas'
+import type { Value } from '../../../kit/index.ts'
+import { isList, isMap } from '../../../values/index.ts'
+
+/** Recognizes the forms in which Debezium marks a large value that Postgres left out of an update (TOAST). */
+export function placeholderTest(placeholder: string): (value: Value) => boolean {
+  const bytes = placeholder.startsWith('hex:') ? Buffer.from(placeholder.slice(4), 'hex') : Buffer.from(placeholder)
+  const text = bytes.toString()
+  const texts = [text, bytes.toString('base64'), bytes.toString('hex'), JSON.stringify({ [text]: text }), uuidOf(bytes)]
+  const lengths = new Set(texts.map(({ length }) => length))
+  const isByte = (item: Value, index: number): boolean =>
+    (item instanceof JsonNumber ? item.value : typeof item === 'bigint' ? Number(item) : item) === bytes.readInt8(index)
+  const test = (value: Value): boolean => {
+    if (typeof value === 'string') return lengths.has(value.length) && texts.includes(value)
+    if (typeof value !== 'object' || value === null) return false
+    if (value instanceof Uint8Array) return bytes.equals(value)
+    if (isMap(value)) return value.size === 1 && value.get(text) === text
+    if (!isList(value)) return false
+    return (value.length === 1 && test(value[0]!)) || (value.length === bytes.length && value.every(isByte))
+  }
+  return bytes.length === 0 ? () => false : test
+}
+
+/** An array of UUIDs has the placeholder's name-based UUID (version 3 of RFC 4122) as its only element. */
+function uuidOf(bytes: Buffer): string {
+  const hash = createHash('md5').update(bytes).digest()
+  hash[6] = (hash[6]! & 0x0f) | 0x30
+  hash[8] = (hash[8]! & 0x3f) | 0x80
+  return hash.toString('hex').replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')
+}

@@ -1,0 +1,90 @@
+import { LruMap } from '@gregor/base'
+import { RecordError, type Schema, type Value } from '../../../kit/index.ts'
+import type { Settings } from '../config/settings.ts'
+
+export interface RowField {
+  readonly name: string
+  readonly schema: Schema | null
+}
+
+/** The fields of a key or value. Equal lists are the same object, so that work can be cached by identity. */
+export type Fields = readonly RowField[]
+
+/** The fields that a record writes, beginning with those of the primary key. */
+export interface Shape {
+  readonly fields: Fields
+  readonly keyCount: number
+  /** For each field, its position among the values of the record's key followed by those of its value. */
+  readonly positions: readonly number[]
+  readonly isEnvelope: boolean
+}
+
+export const noFields: Fields = []
+const CACHED_LISTS = 1000
+
+/** Finds the fields of structs and of JSON objects. */
+export class FieldLists {
+  readonly #lists = new LruMap<Fields>(CACHED_LISTS)
+  readonly #primitives = new WeakMap<object, Fields>()
+  #last = noFields
+
+  /** Returns undefined if the value is neither a struct nor an object. */
+  of(schema: Schema | null, value: Value): Fields | undefined {
+    if (schema !== null) return schema.type === 'struct' ? schema.fields : undefined
+    if (!(value instanceof Map)) return undefined
+    if (hasNames(value, this.#last)) return this.#last
+    const names = [...value.keys()].map(String)
+    const id = JSON.stringify(names)
+    this.#last = this.#lists.get(id) ?? names.map((name) => ({ name, schema: null }))
+    this.#lists.set(id, this.#last)
+    return this.#last
+  }
+
+  /** Describes a key that is a single value. `name` must be the same in each call. */
+  single(name: string, schema: Schema | null): Fields {
+    return cached(this.#primitives, schema ?? noFields, () => [{ name, schema }])
+  }
+}
+
+function hasNames(object: ReadonlyMap<Value, Value>, fields: Fields): boolean {
+  if (object.size !== fields.length) return false
+  let index = 0
+  for (const name of object.keys()) if (name !== fields[index++]!.name) return false
+  return true
+}
+
+export function cached<Key, Item>(
+  cache: { get(key: Key): Item | undefined; set(key: Key, item: Item): unknown },
+  key: Key,
+  create: () => Item
+): Item {
+  let item = cache.get(key)
+  if (item === undefined) cache.set(key, (item = create()))
+  return item
+}
+
+/** Selects the key fields and applies the field filters. */
+export function shapeOf(settings: Settings, topic: string, key: Fields, value: Fields, isEnvelope: boolean): Shape {
+  const { keyMode, keyFields, included, excluded } = settings
+  const all = [...key, ...value]
+  const candidates = keyMode === 'record_value' ? value : key
+  const isNamed = keyFields.length > 0 && keyMode !== 'none'
+  const keyNames = isNamed ? keyFields : candidates.map(({ name }) => name)
+  const part = keyMode === 'record_value' ? 'value' : 'key'
+  if (keyNames.length === 0 && keyMode !== 'none') throw new RecordError(`The record's ${part} has no fields.`)
+  const positions = keyNames.map((name) => {
+    const position = candidates.findIndex((field) => field.name === name)
+    if (position < 0) throw new RecordError(`The record's ${part} lacks the primary key field ${name}.`)
+    return position
+  })
+  const isIn = (list: readonly string[], name: string): boolean =>
+    list.includes(name) || list.includes(`${topic}:${name}`)
+  // An entry for another topic does not restrict this one.
+  const isRestricted = included.some((entry) => !entry.includes(':') || entry.startsWith(`${topic}:`))
+  for (const [index, { name }] of value.entries()) {
+    const isWanted = (!isRestricted || isIn(included, name)) && !isIn(excluded, name)
+    if (isWanted && !keyNames.includes(name)) positions.push(key.length + index)
+  }
+  if (positions.length === 0) throw new RecordError('The record has no fields to write.')
+  return { fields: positions.map((position) => all[position]!), keyCount: keyNames.length, positions, isEnvelope }
+}

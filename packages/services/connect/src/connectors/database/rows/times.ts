@@ -1,0 +1,72 @@
+import { JsonNumber } from '@gregor/schemas'
+import { RecordError, type Value } from '../../../kit/index.ts'
+import { type Temporal, temporalText } from '../../../values/index.ts'
+import type { Engine } from '../config/jdbc-url.ts'
+import type { Column } from '../database.ts'
+
+const [MICRO, MILLI, DAY] = [1000n, 1_000_000n, 86_400_000_000_000n]
+/** Both databases store at most microseconds. */
+const FRACTION_DIGITS_MAX = 6
+/** Debezium writes Postgres's infinite timestamps as integers close to the limits of an int64. */
+const INFINITE = 9_223_372_036_825_200_000n
+const ZONED = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d)?)(\.\d+)? ?([+-]\d\d)(?::?(\d\d))?$/
+
+export function temporalCell(temporal: Temporal, amount: number | bigint): string {
+  if (typeof amount === 'bigint' && temporal.nanos !== 1n && (amount >= INFINITE || amount <= -INFINITE)) {
+    return amount > 0n ? 'infinity' : '-infinity'
+  }
+  return temporalText(temporal, amount)
+}
+
+/**
+ * Reads an integer that has no logical type. Debezium chooses its unit by the precision of the source column, which is
+ * assumed to equal that of the target. Outside a change event, Kafka Connect's unit applies, which is milliseconds.
+ */
+export function untypedTemporal(value: Value, column: Column, isEnvelope: boolean): string {
+  const text = value instanceof JsonNumber ? value.text : String(value as number | bigint)
+  if (!/^-?\d{1,19}$/.test(text)) throw new RecordError('A date or time must be an ISO 8601 string or an integer.')
+  const amount = BigInt(text)
+  if (column.kind === 'date') return temporalCell({ kind: 'date', nanos: DAY }, amount)
+  const kind = column.kind === 'time' ? 'time' : 'timestamp'
+  const magnitude = Math.abs(Number(amount))
+  if (!isEnvelope && kind === 'timestamp' && amount !== 0n && (magnitude < 1e11 || magnitude >= 1e14)) {
+    throw new RecordError('The number does not look like milliseconds since 1970. Send an ISO 8601 string or a schema.')
+  }
+  const isMicros = isEnvelope && (column.scale ?? FRACTION_DIGITS_MAX) > 3
+  return temporalCell({ kind, nanos: isMicros ? MICRO : MILLI }, amount)
+}
+
+/** Adapts ISO 8601 text to a column, and rejects it if the database would drop a part of it without an error. */
+export function fitTemporal(given: string, { kind, scale }: Column, engine: Engine): string {
+  const hasZone = kind === 'timestamptz'
+  const text = hasZone ? given : withoutZone(given)
+  if (kind === 'date' && /[T ]\d/.test(text) && !/[T ][0:.]+$/.test(text)) {
+    throw new RecordError('The column would lose the time of day.')
+  }
+  if (kind === 'time' && /^\d+-/.test(text)) throw new RecordError('The column would lose the date.')
+  if (
+    scale !== undefined &&
+    scale < FRACTION_DIGITS_MAX &&
+    /[1-9]/.test(/:\d\d\.(\d+)/.exec(text)?.[1]!.slice(scale) ?? '')
+  ) {
+    throw new RecordError(`The column keeps only ${scale} decimal places of a second.`)
+  }
+  if (engine === 'mysql' || kind === 'time' || !/^(?:[+-]\d|0000)/.test(text)) return text
+  // ISO 8601 has a year 0, which Postgres calls 1 BC.
+  return text.replace(/^([+-]?\d+)(.*)$/, (_, year: string, rest: string) =>
+    Number(year) > 0 ? `${Number(year)}${rest}` : `${String(1 - Number(year)).padStart(4, '0')}${rest} BC`
+  )
+}
+
+/** Converts to UTC. Postgres would ignore the offset of a value for a column without a zone, and MariaDB rejects it. */
+function withoutZone(text: string): string {
+  if (text.endsWith('Z')) return text.slice(0, -1)
+  if (!/:\d\d(?:\.\d+)? ?[+-]\d/.test(text)) return text
+  const [, date, time, fraction = '', hours, minutes = '00'] = ZONED.exec(text) ?? []
+  const millis = Date.parse(`${date}T${time}${hours}:${minutes}`)
+  // Date.parse turns February 30 into a day in March.
+  if (Number.isNaN(millis) || !new Date(`${date}T00:00Z`).toISOString().startsWith(date!)) {
+    throw new RecordError('The column has no time zone, and the value cannot be converted to UTC.')
+  }
+  return new Date(millis).toISOString().slice(0, -'.000Z'.length) + fraction
+}
