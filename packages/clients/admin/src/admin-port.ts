@@ -99,7 +99,7 @@ async function controllerServer(
 }
 
 /** Returns the admin.port of a broker, or undefined if it cannot be read. */
-async function adminPort(cluster: Cluster, id: number): Promise<number | undefined> {
+export async function adminPort(cluster: Cluster, id: number): Promise<number | undefined> {
   const port = Number((await brokerValues(cluster, id, ['admin.port'])).get('admin.port') ?? Number.NaN)
   return port > 0 ? port : undefined
 }

@@ -1,4 +1,4 @@
-export { adminIn, callAdminPort, urlWith } from './admin-port.ts'
+export { adminIn, adminPort, callAdminPort, urlWith } from './admin-port.ts'
 export { ConflictError } from './errors.ts'
 export { type InputOf, operation, type Operation, type Permission, type ResultOf } from './operation.ts'
 export type { AdminRequest, AdminResponse, AdminServer, Session } from './session.ts'

@@ -1,1 +1,2 @@
 export { plugins } from './connectors/catalog.ts'
+export { connectorJobKind } from './api/job-kind.ts'

@@ -32,6 +32,13 @@ export interface HttpNode {
   readonly connectionsMax: number
   /** Services keep files that can be rebuilt in subdirectories of this directory, which may not exist yet. */
   readonly cacheDirectory: string
+  /** What this node uses on its host. Connectors are kept away from it. */
+  readonly local: {
+    readonly ports: readonly number[]
+    /** True if only clients on this host can use the broker. */
+    readonly isLoopbackOnly: boolean
+    readonly dataDirectories: readonly string[]
+  }
   /** The broker's memory budget. Request bodies and unsent responses are already counted against it. */
   readonly memory: BrokerMemory
   /** The caller that represents the broker itself. It has all permissions. */

@@ -6,7 +6,7 @@ import { hasJobs, jobsTopic } from '@gregor/metadata'
 import { collectStatuses } from './collect-statuses.ts'
 import { type Change, checkRoom } from './core/changes.ts'
 import { coordinatorTopicProblem } from './core/coordinator-topics.ts'
-import { brokerOf, jobNameProblem } from './core/names.ts'
+import { brokerOf, jobNameProblem, stateTopicOf } from './core/names.ts'
 import type { JobDefinition, StoredJob } from './job.ts'
 import { askPeer } from './peers.ts'
 import { type JobStore, storeOf } from './store/job-store.ts'
@@ -120,11 +120,14 @@ export class Jobs {
     await this.#change(caller, 'RestartJob', job, job)
   }
 
-  async delete(caller: Caller, name: string): Promise<void> {
-    const job = await this.setTarget(caller, name, 'paused')
+  /** Without `keepsState`, a source's offsets are deleted too. They are kept by default, as in Kafka Connect. */
+  async delete(caller: Caller, name: string, { keepsState = true } = {}): Promise<void> {
+    const { target } = await this.#find(caller, name)
+    const job = await this.setTarget(caller, name, target === 'running' ? 'paused' : target)
     await this.#commit({ name, expectedRevision: job.revision, next: null })
     caller.changed({ operation: 'DeleteJob', resource: `job ${name}` })
     await this.#removeResources(job)
+    if (!keepsState && job.connector?.type === 'source') await this.#resources.deleteTopic(stateTopicOf(job))
   }
 
   async #find(caller: Caller, name: string): Promise<StoredJob> {

@@ -5,7 +5,10 @@ import type { PeerHandlers } from '@gregor/rpc'
 
 /** The components of a node that the HTTP services need. */
 export interface HttpParts extends Pick<HttpServiceOptions, 'broker' | 'whyNotServing' | 'openRelay'> {
-  readonly node: Omit<HttpServiceOptions['node'], 'version' | 'recordsIn' | 'connectionsMax' | 'cacheDirectory'>
+  readonly node: Omit<
+    HttpServiceOptions['node'],
+    'version' | 'recordsIn' | 'connectionsMax' | 'cacheDirectory' | 'local'
+  >
 }
 
 export interface OpenHttp {

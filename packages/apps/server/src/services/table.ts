@@ -50,6 +50,12 @@ export const services: readonly Service[] = [
     introduction: 'The [schema registry guide](../develop/schema-registry.md) has examples.',
     operations: async () => (await import('@gregor/registry')).registryRoutes
   },
+  {
+    title: 'Connectors',
+    introduction:
+      "This is Kafka Connect's REST API. `connect.port` serves it without the prefix `/connect`. See [Operate connectors](../operate/connectors.md).",
+    operations: async () => (await import('@gregor/connect/routes')).connectRoutes
+  },
   jobsService,
   consoleService
 ]

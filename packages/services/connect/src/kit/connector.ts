@@ -12,6 +12,8 @@ interface PluginBase {
   readonly tuningKeys?: readonly (string | RegExp)[]
   /** Set if the connector never runs more than one task. */
   readonly isSingleTask?: true
+  /** Set for a `QueueSink`, whose offsets are those of a share group. */
+  readonly isQueue?: true
   /** Checks combinations of keys, without I/O. */
   readonly check?: (config: Config) => Problem[]
   /**

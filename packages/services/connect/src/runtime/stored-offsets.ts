@@ -65,7 +65,7 @@ export async function readStoredState(context: ClientContext, topic: string): Pr
   }
 }
 
-function fieldsText(fields: readonly [string, OffsetFields[string]][]): string {
+export function fieldsText(fields: readonly [string, OffsetFields[string]][]): string {
   const members = fields.map(
     ([name, value]) => `${JSON.stringify(name)}:${typeof value === 'bigint' ? value : JSON.stringify(value)}`
   )
@@ -73,7 +73,7 @@ function fieldsText(fields: readonly [string, OffsetFields[string]][]): string {
 }
 
 /** An integer that a number cannot hold exactly becomes a bigint. */
-function fieldsOf(text: string): OffsetFields {
+export function fieldsOf(text: string): OffsetFields {
   const json = parseJson(text)
   if (!json.ok || !isJsonObject(json.value)) throw new Error(`A stored offset is not a JSON object: ${text}`)
   return Object.fromEntries(

@@ -37,6 +37,7 @@ export async function serve(
       config: harness.config,
       recordsIn: () => 0,
       connectionsMax: 50,
+      local: { ports: [], isLoopbackOnly: true, dataDirectories: [] },
       cacheDirectory: '/cache'
     },
     broker: harness.listen().inside(),

@@ -1,4 +1,5 @@
-import { checked, type ClientContext, endOffsets, retry } from '@gregor/client'
+import { shareOffsets } from '@gregor/admin/groups'
+import { checked, type ClientContext, type Connection, endOffsets, retry } from '@gregor/client'
 import { HttpError, type HttpNode } from '@gregor/http'
 import { internalTopics, jobsTopic } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
@@ -88,7 +89,7 @@ export class JobResources {
         ({ name, partitions }) =>
           partitions.map((of) => ({ topic: name, partition: of.partitionIndex, offset: of.committedOffset }))
       ).filter(({ offset }) => offset >= 0)
-      if (committed.length === 0) return null
+      if (committed.length === 0) return job.connector === undefined ? null : shareLagOf(coordinator, groupId)
       const ends = await endOffsets(cluster, committed, { readCommitted: true })
       return ends.reduce((sum, end, index) => sum + Math.max(0, end.offset - committed[index]!.offset), 0)
     }
@@ -128,4 +129,9 @@ export class JobResources {
       session.close()
     }
   }
+}
+
+async function shareLagOf(coordinator: Connection, group: string): Promise<number | null> {
+  const lags = (await shareOffsets(coordinator, group)).flatMap(({ lag }) => lag ?? [])
+  return lags.length === 0 ? null : lags.reduce((sum, lag) => sum + lag)
 }

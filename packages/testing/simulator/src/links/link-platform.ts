@@ -31,6 +31,7 @@ export function linkPlatform(process: SimProcess, connections: ClientConnections
       const node = {
         ...parts.node,
         version: 'simulated',
+        local: { ports: [], isLoopbackOnly: true, dataDirectories: [] },
         cacheDirectory: '/cache',
         connectionsMax: 0,
         recordsIn: () => 0

@@ -2,6 +2,7 @@ import { lookup } from 'node:dns/promises'
 import { join } from 'node:path'
 import { isAnyHost } from '@gregor/base'
 import { HttpService, type KafkaListener, serveRequest } from '@gregor/http/server'
+import { localUse } from '../../config/local-use.ts'
 import type { NodeConfig } from '../../config/node-config.ts'
 import { openFilesLimit } from '../../io/open-files-limit.ts'
 import type { NodeTls } from '../../io/open-tls.ts'
@@ -29,7 +30,14 @@ export async function openHttp(parts: HttpParts, { config, tls, ...wiring }: Sur
   const cacheDirectory = join(config.metadataDir, 'cache')
   const service: HttpService = new HttpService({
     ...parts,
-    node: { ...parts.node, version, connectionsMax, cacheDirectory, recordsIn: () => wiring.recorder().recordsIn },
+    node: {
+      ...parts.node,
+      version,
+      connectionsMax,
+      cacheDirectory,
+      local: localUse(config),
+      recordsIn: () => wiring.recorder().recordsIn
+    },
     listeners: await Promise.all(listeners),
     streamsMax: Math.min(STREAMS_MAX, Math.floor(connectionsMax / 2)),
     // Routes are loaded lazily, because a broker that only handles relayed Kafka requests does not need them.

@@ -1,0 +1,54 @@
+import { adminPort } from '@gregor/admin'
+import { type HostPort, within } from '@gregor/base'
+import type { HttpNode, Part } from '@gregor/http'
+import type { ConnectorJob } from '../config/index.ts'
+import type { ChildSettings } from '../runtime/calls.ts'
+import type { SafetySettings } from '../safety/settings.ts'
+import { secretSources } from './io/secret-sources.ts'
+import { type ResolvedConfig, resolveSecrets } from './resolve-secrets.ts'
+
+/** A broker that has just failed must not delay the start of its connectors elsewhere for longer than this. */
+const LOOKUP_MS = 500
+
+/** The last known admin port of each other broker. The metadata does not contain them. */
+const adminPorts: Part<Map<number, number>> = { open: () => new Map() }
+
+export const resolveOn = (node: HttpNode, config: ConnectorJob['config']): Promise<ResolvedConfig> =>
+  resolveSecrets(config, secretSources(node.config.values['connect.secrets.dir']))
+
+export async function childSettings(node: HttpNode, { config, secrets }: ResolvedConfig): Promise<ChildSettings> {
+  return { config, secrets, safety: await safetyOf(node) }
+}
+
+async function safetyOf(node: HttpNode): Promise<SafetySettings> {
+  const { values } = node.config
+  const { brokers, quorumMembers } = node.metadata.image
+  const known = await otherAdminPorts(node)
+  const httpPorts = [values['schema.registry.port'], values['rest.port'], values['connect.port']]
+  const ofBrokers = [...brokers.values()].flatMap(({ id, endpoints, rpcHost, rpcPort }): HostPort[] => {
+    const own = [...endpoints, { host: rpcHost, port: rpcPort }]
+    const ports = [...httpPorts, known.get(id) ?? -1]
+    return [...own, ...own.flatMap(({ host }) => ports.map((port) => ({ host, port })))]
+  })
+  const onThisHost = node.local.ports.map((port) => ({ host: '', port }))
+  return {
+    allowedHosts: values['connect.allowed.hosts'],
+    isLoopbackOnly: node.local.isLoopbackOnly,
+    clusterAddresses: [...onThisHost, ...ofBrokers, ...quorumMembers.values()]
+      .filter(({ port }) => port > 0)
+      .map(({ host, port }) => ({ host, port })),
+    fileRoots: values['connect.file.roots'],
+    closedDirectories: [...node.local.dataDirectories, values['connect.secrets.dir']].filter((path) => path !== '')
+  }
+}
+
+async function otherAdminPorts(node: HttpNode): Promise<ReadonlyMap<number, number>> {
+  const known = node.part(adminPorts)
+  const session = node.self.openSession({ clientId: 'connect' })
+  const lookups = [...node.metadata.image.brokers.values()]
+    .filter(({ id, fenced }) => id !== node.nodeId && !fenced)
+    .map(async ({ id }) => known.set(id, (await adminPort(session.cluster, id)) ?? -1))
+  await within(node.scheduler, LOOKUP_MS, Promise.allSettled(lookups))
+  session.close()
+  return known
+}

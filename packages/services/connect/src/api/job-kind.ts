@@ -1,0 +1,25 @@
+import type { JobKind, JobRun } from '@gregor/jobs'
+import { checkConfig, type ConnectorJob, maskText } from '../config/index.ts'
+import { registryHandlers } from '../converters/registry-handlers.ts'
+import { entryFile } from '../io/entry-files.ts'
+import type { ChildSettings } from '../runtime/calls.ts'
+import { childSettings, resolveOn } from './child-settings.ts'
+
+export const connectorJobKind: JobKind = {
+  entry: entryFile('connector-process'),
+  handlers: (run) => ({
+    ...registryHandlers(run.node, run.owner),
+    'connect.settings': () => settingsOf(run)
+  })
+}
+
+/** The secrets are read at each start, so a restart picks up a new password. The config is therefore checked again. */
+async function settingsOf({ node, job, maskWith }: JobRun): Promise<ChildSettings> {
+  const resolved = await resolveOn(node, (job.config as ConnectorJob).config)
+  maskWith((text) => maskText(text, resolved.secrets))
+  const problems =
+    resolved.problems.length > 0 ? resolved.problems : checkConfig(new Map(Object.entries(resolved.config)))
+  const error = problems.find(({ isWarning }) => isWarning !== true)
+  if (error !== undefined) throw new Error(`The config is not valid on broker ${node.nodeId}. ${error.message}`)
+  return childSettings(node, resolved)
+}

@@ -1,0 +1,62 @@
+import type { ConnectorConfig } from '@gregor/admin/connect'
+import type { BrokerId } from '@gregor/base'
+import type { HttpRequest } from '@gregor/http'
+import { checkConfig, configOf, maskText } from '../config/index.ts'
+import { restoreSecrets } from '../config/masks.ts'
+import type { Problem } from '../kit/index.ts'
+import { callChild } from './call-child.ts'
+import { resolveOn } from './child-settings.ts'
+import type { ResolvedConfig } from './resolve-secrets.ts'
+import type { Connector } from './stored-connectors.ts'
+
+export interface Validated {
+  /** The config to store, in which the masks are replaced by the stored secrets. */
+  readonly config: ConnectorConfig
+  readonly resolved: ResolvedConfig
+  readonly problems: readonly Problem[]
+  /** The broker to which the connector is pinned. */
+  readonly broker: number | undefined
+}
+
+const FORWARD_TIMEOUT_MS = 60_000
+
+export const isError = ({ isWarning }: Problem): boolean => isWarning !== true
+
+/**
+ * Checks a config and, if `connects` is set, the other system. If only another broker has the connector's directory,
+ * the request is forwarded to that broker, and its response is returned as `forwarded`.
+ */
+export async function validate(
+  request: HttpRequest,
+  given: ConnectorConfig,
+  { previous, connects }: { readonly previous: Connector | undefined; readonly connects: boolean }
+) {
+  const checked = await checkLocally(request, given, previous)
+  const { broker = request.node.nodeId, resolved, problems } = checked
+  if (!connects || problems.some(isError)) return checked
+  if (broker !== request.node.nodeId && !request.isForwarded) {
+    return { forwarded: await request.forward(broker, { timeoutMs: FORWARD_TIMEOUT_MS }) }
+  }
+  return { ...checked, problems: [...problems, ...(await callChild(request, 'validate', resolved))] }
+}
+
+async function checkLocally({ node }: HttpRequest, given: ConnectorConfig, previous?: Connector): Promise<Validated> {
+  const restored = restoreSecrets(given, previous?.config.config)
+  const resolved = await resolveOn(node, restored.config)
+  const earlier = [...restored.problems, ...resolved.problems]
+  const problems = [
+    ...earlier,
+    ...checkConfig(new Map(Object.entries(resolved.config)))
+      .filter(({ key }) => earlier.every((problem) => problem.key !== key))
+      .map((problem) => ({ ...problem, message: maskText(problem.message, resolved.secrets) }))
+  ]
+  const checked = { config: restored.config, resolved, problems, broker: undefined }
+  if (problems.some(isError)) return checked
+  const { plugin, config } = configOf(resolved.config)
+  const wanted = plugin.brokerOf?.(config)
+  const broker = wanted === 'here' ? (previous?.broker ?? node.nodeId) : wanted
+  if (broker === undefined || node.metadata.image.brokers.has(broker as BrokerId)) return { ...checked, broker }
+  const key = plugin.keys.find(({ name }) => name.includes('broker') && config.given.has(name))?.name ?? 'name'
+  const message = maskText(`The connector needs broker ${broker}, which is not in the cluster.`, resolved.secrets)
+  return { ...checked, problems: [...problems, { key, message }] }
+}
