@@ -1,3 +1,20 @@
 import type { Plugin } from '../../kit/index.ts'
+import { postgresKeys, postgresTuningKeys } from './keys.ts'
+import { checkSettings } from './settings.ts'
 
-export const postgresPlugins: readonly Plugin[] = []
+const plugin = (name: string, doc: string, isDebezium: boolean): Plugin => ({
+  name,
+  doc,
+  type: 'source',
+  keys: postgresKeys(isDebezium),
+  tuningKeys: postgresTuningKeys,
+  isSingleTask: true,
+  leavesBehind: 'its replication slot',
+  check: checkSettings,
+  load: async () => (await import('./source.ts')).postgresSource
+})
+
+export const postgresPlugins: readonly Plugin[] = [
+  plugin('postgres-source', 'Reads the rows of PostgreSQL tables, and then every change, exactly once.', false),
+  plugin('io.debezium.connector.postgresql.PostgresConnector', "The Postgres source with Debezium's defaults.", true)
+]

@@ -20,6 +20,7 @@ export interface PostgresLogin {
   /** Session settings, such as `{ TimeZone: 'UTC' }`. */
   readonly settings?: Readonly<Record<string, string>>
   readonly isReplication?: boolean
+  readonly applicationName?: string
 }
 
 const CONNECT_TIMEOUT_MS = 10_000
@@ -58,7 +59,7 @@ async function open(address: string, login: PostgresLogin, ssl: ConnectionOption
     // Given a function, the library does not look for a password in the broker's ~/.pgpass.
     password: () => login.password ?? '',
     ssl,
-    application_name: 'gregor',
+    application_name: login.applicationName ?? 'gregor',
     options: settings.map(([name, value]) => `-c ${name}=${value.replaceAll(/[\\\s]/g, '\\$&')}`).join(' '),
     types: textTypes,
     keepAlive: true,

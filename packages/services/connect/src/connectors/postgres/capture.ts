@@ -1,0 +1,170 @@
+import { DataLossError, type SourceBatch, type TaskContext } from '../../kit/index.ts'
+import { Catalog } from './catalog.ts'
+import { ChangeReader } from './changes.ts'
+import { openSession, type Session } from './io/session.ts'
+import { Monitor } from './monitor.ts'
+import { offsetsOf, type Position } from './position.ts'
+import { abridged, planTables, publish, type TablePlan } from './publication.ts'
+import { publicationNameOf, slotNameOf } from './settings.ts'
+import { createSlot, dropSlot, freeSlot, lossOf, readSlot } from './slot.ts'
+import { readSnapshot } from './snapshot.ts'
+
+/** While the chosen tables are quiet, the position is committed this often so that the slot can advance. */
+const QUIET_COMMIT_INTERVAL_MS = 2000
+const TABLE_CHECK_INTERVAL_MS = 10_000
+const NAME_LENGTH_MAX = 63
+const beginSnapshot = 'BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY'
+
+/** One pass of the task: it prepares the publication and the slot, reads the pending tables, and streams changes. */
+export class Capture {
+  readonly #context: TaskContext
+  readonly #mode: string
+  /** The application name by which a successor recognizes this task's connections. */
+  readonly #name: string
+  readonly #sessions: Session[] = []
+  #skippedTables: string | null = null
+
+  constructor(context: TaskContext) {
+    this.#context = context
+    this.#mode = context.config.string('snapshot.mode')
+    this.#name = `gregor ${context.id} ${context.name}`.replaceAll(/[^ -~]/g, '?').slice(0, NAME_LENGTH_MAX)
+  }
+
+  /** Returns the position when new tables must be published, or undefined if there is nothing more to read. */
+  async *run(saved: Position | undefined): AsyncGenerator<SourceBatch, Position | undefined> {
+    const ended = new AbortController()
+    try {
+      const database = await this.#open()
+      const monitor = new Monitor(this.#context, await this.#open())
+      const isStreaming = this.#mode !== 'initial_only'
+      if (isStreaming) void monitor.watchSlot(ended.signal)
+      const plan = await this.#plan(database)
+      const position = isStreaming
+        ? yield* this.#prepare(database, plan, saved)
+        : (saved ?? { lsn: 0, snapshot: { tables: undefined } })
+      if (position.snapshot) {
+        // If an exported snapshot was imported, the transaction has already begun, and PostgreSQL only warns.
+        await database.rows(beginSnapshot)
+        const { tables } = await planTables(database, this.#context.config)
+        yield* readSnapshot(this.#context, { database, monitor, tables, position })
+        await database.rows('COMMIT')
+      }
+      return isStreaming ? yield* this.#stream(database, monitor, position) : undefined
+    } finally {
+      ended.abort()
+      for (const session of this.#sessions) session.close()
+    }
+  }
+
+  async #open(isReplication = false): Promise<Session> {
+    const session = await openSession(this.#context, { isReplication, name: this.#name })
+    this.#sessions.push(session)
+    return session
+  }
+
+  async #plan(database: Session): Promise<TablePlan> {
+    const plan = await planTables(database, this.#context.config)
+    if (plan.problems[0]) throw new Error(plan.problems[0].message)
+    this.#skippedTables = abridged(plan.skipped) || null
+    return plan
+  }
+
+  async *#prepare(
+    database: Session,
+    plan: TablePlan,
+    saved: Position | undefined
+  ): AsyncGenerator<SourceBatch, Position> {
+    const { config } = this.#context
+    const slot = await freeSlot(database, this.#context, this.#name)
+    if (!saved) return yield* this.#begin(database, plan, slot?.isLost ? 'lost' : slot?.confirmedLsn)
+    const lostPublication = `The publication ${publicationNameOf(config)} no longer exists, so the slot cannot be read. To continue with a new snapshot, stop the connector, reset its offsets and resume it.`
+    const loss = lossOf(config, slot, saved) ?? (plan.publication ? undefined : lostPublication)
+    if (loss && this.#mode !== 'when_needed') throw new DataLossError(loss)
+    if (loss) return yield* this.#begin(database, plan, slot && 'lost')
+    if (plan.additions.length === 0 || !this.#hasSnapshots || (saved.snapshot && !saved.snapshot.tables)) {
+      await publish(database, config, plan)
+      return saved
+    }
+    const tables = new Set([...(saved.snapshot?.tables ?? []), ...plan.additions.map(({ oid }) => oid)])
+    const position = { ...saved, snapshot: { ...saved.snapshot, tables: [...tables] } }
+    // Once the tables are published, only this offset shows that their rows have yet to be read.
+    yield* this.#commit(position)
+    await publish(database, config, plan)
+    // Creating a slot waits for open transactions, whose earlier writes to these tables were not published.
+    await this.#importSnapshot(database, true)
+    return position
+  }
+
+  get #hasSnapshots(): boolean {
+    return this.#mode !== 'no_data' && this.#mode !== 'never'
+  }
+
+  /** Starts without a position. `slotLsn` describes a slot that already exists. */
+  async *#begin(
+    database: Session,
+    plan: TablePlan,
+    slotLsn: number | 'lost' | null | undefined
+  ): AsyncGenerator<SourceBatch, Position> {
+    // A slot cannot decode changes that are older than its publication.
+    const isReusable = typeof slotLsn === 'number' && plan.publication !== undefined
+    if (slotLsn !== undefined && !isReusable) await dropSlot(database, this.#context.config)
+    await publish(database, this.#context.config, plan)
+    const lsn = isReusable && !this.#hasSnapshots ? slotLsn : await this.#importSnapshot(database, isReusable)
+    if (!this.#hasSnapshots) await database.rows('COMMIT')
+    const position = { lsn, snapshot: this.#hasSnapshots ? { tables: undefined } : undefined }
+    yield* this.#commit(position)
+    return position
+  }
+
+  /** Creates a slot, and begins a transaction that sees exactly the commits before the returned LSN. */
+  async #importSnapshot(database: Session, isTemporary: boolean): Promise<number> {
+    const replication = await this.#open(true)
+    const [[pid]] = (await replication.rows('SELECT pg_backend_pid()')) as [[string]]
+    const name = isTemporary ? `gregor_snapshot_${pid}` : slotNameOf(this.#context.config)
+    const { lsn, snapshotName } = await createSlot(replication, name, isTemporary)
+    await database.rows(`${beginSnapshot}; SET TRANSACTION SNAPSHOT '${snapshotName}'`)
+    replication.close()
+    return lsn
+  }
+
+  async *#commit(position: Position): AsyncGenerator<SourceBatch> {
+    const { config, pause, stopping } = this.#context
+    const committed = new AbortController()
+    yield { records: [], offsets: offsetsOf(config, position), onCommitted: () => committed.abort() }
+    while (!committed.signal.aborted) {
+      stopping.throwIfAborted()
+      await pause(QUIET_COMMIT_INTERVAL_MS, committed.signal)
+    }
+  }
+
+  async *#stream(database: Session, monitor: Monitor, start: Position): AsyncGenerator<SourceBatch, Position> {
+    const { config, clock, report } = this.#context
+    const stream = await (await this.#open(true)).replicate(start.lsn)
+    // The slot could have been replaced during the snapshot. From here on, this connection holds it.
+    const loss = lossOf(config, await readSlot(database, config), start)
+    if (loss) throw new DataLossError(loss)
+    report({ phase: 'streaming', snapshotTablesLeft: null, skippedTables: this.#skippedTables })
+    const reader = new ChangeReader(this.#context, new Catalog(database), monitor, start)
+    yield { records: [], offsets: [], onCommitted: () => stream.confirm(start.lsn) }
+    let [yieldedLsn, yieldedMs, checkedMs] = [start.lsn, -Infinity, clock.monotonicMs()]
+    for (;;) {
+      const messages = await stream.take()
+      const records = await reader.read(messages)
+      const { position } = reader
+      const nowMs = clock.monotonicMs()
+      // A server that is shutting down waits until its whole log is confirmed.
+      const isUrgent = messages.some((message) => message.tag === 'keepalive' && message.wantsReply)
+      const isDue = position.lsn > yieldedLsn && (isUrgent || nowMs - yieldedMs >= QUIET_COMMIT_INTERVAL_MS)
+      if (records.length > 0 || isDue) {
+        // The slot never passes the committed offset, so a slot that is ahead of it proves a loss.
+        yield { records, offsets: offsetsOf(config, position), onCommitted: () => stream.confirm(position.lsn) }
+        yieldedLsn = position.lsn
+        yieldedMs = nowMs
+      }
+      if (nowMs - checkedMs < TABLE_CHECK_INTERVAL_MS) continue
+      checkedMs = nowMs
+      if ((await this.#plan(database)).additions.length > 0) return position
+      report({ skippedTables: this.#skippedTables })
+    }
+  }
+}

@@ -1,0 +1,107 @@
+import type { ConnectRecord, TaskContext } from '../../kit/index.ts'
+import type { Catalog } from './catalog.ts'
+import { type Instant, instantOf, type Provenance } from './envelope.ts'
+import type { Monitor } from './monitor.ts'
+import { type Change, lsnText, type Message, type Relation } from './pgoutput.ts'
+import type { PartialTransaction, Position } from './position.ts'
+import { tableFilterOf } from './settings.ts'
+import type { TableFormat } from './table-format.ts'
+
+const operationLetters = { INSERT: 'c', UPDATE: 'u', DELETE: 'd', TRUNCATE: 't' } as const
+
+/** Turns replication messages into records, and tracks the position after them. */
+export class ChangeReader {
+  readonly #context: TaskContext
+  readonly #catalog: Catalog
+  readonly #monitor: Monitor
+  readonly #skippedOperations: readonly string[]
+  /** Holds only the chosen tables. */
+  readonly #formats = new Map<number, TableFormat>()
+  #lsn: number
+  #commitLsn: number
+  /** The last change written of an unfinished transaction. PostgreSQL sends that transaction again from its start. */
+  #written: PartialTransaction | undefined
+  #previous: PartialTransaction | undefined
+  #transaction: Provenance | undefined
+
+  constructor(context: TaskContext, catalog: Catalog, monitor: Monitor, position: Position) {
+    this.#context = context
+    this.#catalog = catalog
+    this.#monitor = monitor
+    this.#skippedOperations = context.config.list('skipped.operations')
+    this.#lsn = this.#commitLsn = position.lsn
+    this.#written = position.partial
+  }
+
+  get position(): Position {
+    return { lsn: this.#lsn, partial: this.#written }
+  }
+
+  async read(messages: readonly Message[]): Promise<ConnectRecord[]> {
+    const now = instantOf(1000 * this.#context.clock.wallMs())
+    const records: ConnectRecord[] = []
+    for (const message of messages) {
+      switch (message.tag) {
+        case 'relation':
+          await this.#describe(message)
+          break
+        case 'begin':
+          this.#transaction = { time: instantOf(message.timeUs), txId: message.txId, previousLsn: this.#commitLsn }
+          this.#previous = undefined
+          break
+        case 'origin':
+          this.#transaction = { ...this.#transaction!, origin: message }
+          break
+        case 'commit':
+          if (this.#written?.txId === this.#transaction!.txId) this.#written = undefined
+          this.#lsn = this.#commitLsn = message.lsn
+          this.#transaction = undefined
+          break
+        case 'keepalive':
+          // Every transaction that committed before this LSN has arrived, unless one is arriving now.
+          if (!this.#transaction) this.#lsn = Math.max(this.#lsn, message.lsn)
+          break
+        default:
+          try {
+            if (this.#advance(message)) records.push(...this.#recordsOf(message, now))
+          } catch (error) {
+            await this.#monitor.reject(`the change at LSN ${lsnText(message.lsn)}`, message, error)
+          }
+      }
+    }
+    return records
+  }
+
+  async #describe(relation: Relation): Promise<void> {
+    if (!tableFilterOf(this.#context.config)(relation)) this.#formats.delete(relation.oid)
+    else this.#formats.set(relation.oid, this.#monitor.formatOf(await this.#catalog.describeRelation(relation)))
+  }
+
+  /** Returns false if the change was written before the task started. */
+  #advance({ tag, lsn }: Change): boolean {
+    const txId = this.#transaction!.txId!
+    const count = this.#previous?.lsn === lsn ? this.#previous.count + 1 : 1
+    this.#previous = { txId, lsn, count, operation: tag }
+    const written = this.#written
+    if (written?.txId === txId && (lsn < written.lsn || (lsn === written.lsn && count <= written.count))) return false
+    this.#written = this.#previous
+    return true
+  }
+
+  #recordsOf(change: Change, now: Instant): ConnectRecord[] {
+    if (this.#skippedOperations.includes(operationLetters[change.tag])) return []
+    const event = { provenance: this.#transaction!, lsn: change.lsn, mark: 'false', now } as const
+    if (change.tag === 'TRUNCATE') return change.oids.flatMap((oid) => this.#formats.get(oid)?.truncate(event) ?? [])
+    const { oid, after } = change
+    const format = this.#formats.get(oid)
+    if (!format) return []
+    if (!after || !format.hasForbiddenNull(after)) return format.change(change, event)
+    // The column became NOT NULL after this change was made.
+    const columns = format.shape.columns.map((column, index) =>
+      after[index] === null ? { ...column, isOptional: true } : column
+    )
+    const relaxed = this.#monitor.formatOf({ ...format.shape, columns })
+    this.#formats.set(oid, relaxed)
+    return relaxed.change(change, event)
+  }
+}

@@ -1,0 +1,117 @@
+import type { ConfigKey } from '../../kit/index.ts'
+import { sslModes } from './ssl-modes.ts'
+
+type KeyOptions = Partial<Omit<ConfigKey, 'name' | 'doc'>>
+
+const keyIn =
+  (group: string) =>
+  (name: string, doc: string, options: KeyOptions = {}): ConfigKey => ({ name, doc, group, type: 'STRING', ...options })
+const [connection, tables, replication, records] = [
+  keyIn('Connection'),
+  keyIn('Tables'),
+  keyIn('Replication'),
+  keyIn('Records')
+]
+const oneOf = (...choices: string[]): KeyOptions => ({ choices, default: choices[0]! })
+const flag = (isOn: boolean): KeyOptions => ({ type: 'BOOLEAN', default: String(isOn) })
+
+export const filterLevels = { schema: 'SCHEMA', table: 'SCHEMA.TABLE', column: 'SCHEMA.TABLE.COLUMN' } as const
+
+const filterKeys = Object.entries(filterLevels).flatMap(([level, form]) => [
+  tables(`${level}.include.list`, `Regular expressions for the ${level}s to read, matched against ${form}.`, {
+    type: 'LIST'
+  }),
+  tables(`${level}.exclude.list`, `Regular expressions for the ${level}s to omit, matched against ${form}.`, {
+    type: 'LIST'
+  })
+])
+
+/** Returns the keys with Debezium's defaults, or with those of the short name. */
+export function postgresKeys(isDebezium: boolean): ConfigKey[] {
+  const named = (name: string): KeyOptions => (isDebezium ? { default: name } : {})
+  const derived = isDebezium ? '' : ' Defaults to `gregor_` and the topic prefix.'
+  return [
+    connection('database.hostname', "The server's name or IP address.", { isRequired: true, isAddress: true }),
+    connection('database.port', "The server's port.", {
+      type: 'INT',
+      default: '5432',
+      min: 1,
+      max: 65_535,
+      isAddress: true
+    }),
+    connection('database.dbname', 'The database to read.', { isRequired: true }),
+    connection('database.user', 'A user with the REPLICATION attribute.', { isRequired: true }),
+    connection('database.password', "The user's password.", { type: 'PASSWORD' }),
+    connection('database.sslmode', 'Whether TLS is used and the certificate is verified, as in libpq.', {
+      choices: sslModes,
+      default: 'prefer',
+      isAddress: true
+    }),
+    connection('database.sslrootcert', 'A PEM file with the trusted certificates, inside `connect.file.roots`.', {
+      isAddress: true
+    }),
+    connection('database.sslcert', "A PEM file with the client's certificate."),
+    connection('database.sslkey', "A PEM file with the client's private key."),
+    connection('database.sslpassword', 'The password of the private key.', { type: 'PASSWORD' }),
+    tables('topic.prefix', 'Changes are written to the topic PREFIX.SCHEMA.TABLE.', { isRequired: true }),
+    ...filterKeys,
+    tables(
+      'snapshot.mode',
+      '`initial` reads the existing rows first, `no_data` and `never` skip them, and `initial_only` reads nothing else. `when_needed` also reads them again if the slot is lost.',
+      oneOf('initial', 'no_data', 'never', 'initial_only', 'when_needed')
+    ),
+    replication('plugin.name', 'The logical decoding plugin.', oneOf('pgoutput')),
+    replication('slot.name', `The replication slot, which only this connector may use.${derived}`, named('debezium')),
+    replication('publication.name', `The publication that lists the tables.${derived}`, named('dbz_publication')),
+    replication(
+      'publication.autocreate.mode',
+      '`filtered` publishes the chosen tables and adds new ones, `all_tables` publishes every table, and `disabled` requires an existing publication.',
+      { choices: ['filtered', 'all_tables', 'disabled'], default: isDebezium ? 'all_tables' : 'filtered' }
+    ),
+    replication(
+      'publish.via.partition.root',
+      "Makes a new publication report partitions under their parent table's name.",
+      flag(!isDebezium)
+    ),
+    records('tombstones.on.delete', 'Writes a tombstone after each delete.', flag(true)),
+    records(
+      'skipped.operations',
+      'The operations to omit: `c` (insert), `u` (update), `d` (delete), `t` (truncate), or `none`.',
+      { type: 'LIST', default: 't' }
+    ),
+    records(
+      'decimal.handling.mode',
+      'The form of `numeric` and `money` values. `precise` cannot represent NaN or infinity.',
+      {
+        choices: ['precise', 'string', 'double'],
+        default: isDebezium ? 'precise' : 'string'
+      }
+    ),
+    records(
+      'time.precision.mode',
+      "The form of dates and times. `connect` uses Kafka Connect's types, which hold only milliseconds.",
+      oneOf('adaptive', 'adaptive_time_microseconds', 'microseconds', 'connect')
+    ),
+    records('interval.handling.mode', 'Intervals as microseconds or as ISO 8601 text.', oneOf('numeric', 'string')),
+    records('binary.handling.mode', 'The form of `bytea` values.', oneOf('bytes', 'base64', 'base64-url-safe', 'hex')),
+    records('hstore.handling.mode', 'The form of `hstore` values.', oneOf('json', 'map')),
+    records(
+      'include.unknown.datatypes',
+      'Writes the text of other types as binary values. Otherwise the status lists these columns as skipped.',
+      flag(!isDebezium)
+    ),
+    records('unavailable.value.placeholder', 'Stands for a large value that an update did not change.', {
+      default: '__debezium_unavailable_value'
+    })
+  ]
+}
+
+export const postgresTuningKeys = [
+  /^(?:max\.(?:batch|queue)\.size|max\.queue\.size\.in\.bytes|poll\.interval\.ms|status\.update\.interval\.ms)$/,
+  /^snapshot\.(?:fetch\.size|max\.threads|delay\.ms|lock\.timeout\.ms)$/,
+  /^slot\.(?:max\.retries|retry\.delay\.ms)$/,
+  'database.tcpKeepAlive',
+  'errors.max.retries',
+  'heartbeat.interval.ms',
+  'retriable.restart.connector.wait.ms'
+]

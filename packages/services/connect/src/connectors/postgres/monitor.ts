@@ -1,0 +1,41 @@
+import { RecordError, type TaskContext } from '../../kit/index.ts'
+import type { Database } from './catalog.ts'
+import { abridged } from './publication.ts'
+import { readSlot } from './slot.ts'
+import { TableFormat, type TableShape } from './table-format.ts'
+
+const REPORT_INTERVAL_MS = 5000
+
+/** Reports the slot's size, and everything that the connector leaves out. */
+export class Monitor {
+  readonly #context: TaskContext
+  readonly #database: Database
+  readonly #skippedColumns = new Set<string>()
+
+  constructor(context: TaskContext, database: Database) {
+    this.#context = context
+    this.#database = database
+  }
+
+  /** Runs beside the reads until `until` aborts, because the slot grows most while the connector cannot write. */
+  async watchSlot(until: AbortSignal): Promise<void> {
+    while (!until.aborted) {
+      const slot = await readSlot(this.#database, this.#context.config).catch(() => undefined)
+      if (!until.aborted) this.#context.report({ slotRetainedBytes: slot?.retainedBytes ?? null })
+      await this.#context.pause(REPORT_INTERVAL_MS, until)
+    }
+  }
+
+  formatOf(shape: TableShape): TableFormat {
+    const format = new TableFormat(this.#context.config, shape)
+    for (const name of format.skippedColumns) this.#skippedColumns.add(name)
+    if (format.skippedColumns.length > 0) this.#context.report({ skippedColumns: abridged([...this.#skippedColumns]) })
+    return format
+  }
+
+  /** Passes a row that cannot be converted to the dead letters, or stops the task. */
+  reject(place: string, row: unknown, error: unknown): Promise<void> {
+    if (!(error instanceof RecordError)) throw error
+    return this.#context.reject({ place, bytes: Buffer.from(JSON.stringify(row)) }, error)
+  }
+}

@@ -1,0 +1,73 @@
+import type { Config, OffsetFields, SourceOffset } from '../../kit/index.ts'
+
+/** The last change that was written of a transaction whose commit has not been reached. */
+export interface PartialTransaction {
+  readonly txId: number
+  readonly lsn: number
+  /** The number of changes written with this LSN. The rows of a COPY share one. */
+  readonly count: number
+  readonly operation: string
+}
+
+export interface SnapshotProgress {
+  /** The OIDs of the tables that remain. Undefined in Debezium's offsets, and then all tables are read. */
+  readonly tables: readonly number[] | undefined
+  /** The last key that was written of the first of these tables, by column. */
+  readonly key?: Readonly<Record<string, string>> | undefined
+}
+
+export interface Position {
+  /** Every transaction that committed before this LSN has been written. */
+  readonly lsn: number
+  readonly partial?: PartialTransaction | undefined
+  readonly snapshot?: SnapshotProgress | undefined
+}
+
+/** Returns the position in Debezium's form, with two more fields during a snapshot. */
+export function offsetsOf(config: Config, { lsn, partial, snapshot }: Position): SourceOffset[] {
+  const last = partial?.lsn ?? lsn
+  const offset: OffsetFields = {
+    lsn: last,
+    lsn_proc: last,
+    lsn_commit: lsn,
+    messageType: partial?.operation ?? 'COMMIT',
+    ...(partial && { txId: partial.txId, lsn_events_processed: partial.count }),
+    ...(snapshot && { snapshot: 'INITIAL', snapshot_completed: false, last_snapshot_record: false }),
+    ...(snapshot?.tables && { snapshot_tables: snapshot.tables.join(',') }),
+    ...(snapshot?.key && { snapshot_key: JSON.stringify(snapshot.key) })
+  }
+  return [{ partition: { server: config.string('topic.prefix') }, offset }]
+}
+
+export function positionOf(config: Config, offsets: readonly SourceOffset[]): Position | undefined {
+  const offset = offsets.find(({ partition }) => partition['server'] === config.string('topic.prefix'))?.offset
+  if (!offset) return undefined
+  const integer = (...names: string[]): number => {
+    const value = Number(names.map((name) => offset[name]).find((field) => field !== undefined && field !== null))
+    if (Number.isSafeInteger(value) && value >= 0) return value
+    throw new Error(
+      `The connector's offset needs an integer in ${names.at(-1)}. Stop the connector and alter its offsets.`
+    )
+  }
+  const { messageType, snapshot, snapshot_tables: tables, snapshot_key: key } = offset
+  const operation = String(messageType)
+  const isInSnapshot =
+    Boolean(snapshot) && offset['snapshot_completed'] !== true && offset['last_snapshot_record'] !== true
+  return {
+    lsn: integer('lsn_commit', 'lsn_proc', 'lsn'),
+    partial: ['INSERT', 'UPDATE', 'DELETE', 'TRUNCATE'].includes(operation)
+      ? {
+          txId: integer('txId'),
+          lsn: integer('lsn_proc', 'lsn'),
+          count: Number(offset['lsn_events_processed'] ?? 1),
+          operation
+        }
+      : undefined,
+    snapshot: isInSnapshot
+      ? {
+          tables: typeof tables === 'string' ? tables.split(',').map(Number) : undefined,
+          key: typeof key === 'string' ? (JSON.parse(key) as Record<string, string>) : undefined
+        }
+      : undefined
+  }
+}

@@ -1,0 +1,76 @@
+import type { Config, Problem } from '../../kit/index.ts'
+import { filterLevels } from './keys.ts'
+
+const NAME_LENGTH_MAX = 63
+
+const nameOf = (config: Config, key: string): string =>
+  config.optional(key) ??
+  `gregor_${config.string('topic.prefix').toLowerCase().replaceAll(/\W/g, '_')}`.slice(0, NAME_LENGTH_MAX)
+
+export const slotNameOf = (config: Config): string => nameOf(config, 'slot.name')
+export const publicationNameOf = (config: Config): string => nameOf(config, 'publication.name')
+
+/** As in Debezium, a pattern must match the whole name, case is ignored, and `\,` is a comma within a pattern. */
+const patternsOf = (config: Config, key: string): RegExp[] =>
+  (config.optional(key) ?? '')
+    .split(/(?<!\\),/)
+    .map((pattern) => pattern.trim().replaceAll('\\,', ','))
+    .filter((pattern) => pattern !== '')
+    .map((pattern) => new RegExp(`^(?:${pattern})$`, 'i'))
+
+export function filterOf(config: Config, level: keyof typeof filterLevels): (name: string) => boolean {
+  const included = patternsOf(config, `${level}.include.list`)
+  const excluded = patternsOf(config, `${level}.exclude.list`)
+  return (name) =>
+    included.length > 0
+      ? included.some((pattern) => pattern.test(name))
+      : !excluded.some((pattern) => pattern.test(name))
+}
+
+export interface TableName {
+  readonly schema: string
+  readonly name: string
+}
+
+export const fullName = ({ schema, name }: TableName): string => `${schema}.${name}`
+
+export function tableFilterOf(config: Config): (table: TableName) => boolean {
+  const [hasSchema, hasTable] = [filterOf(config, 'schema'), filterOf(config, 'table')]
+  return (table) => hasSchema(table.schema) && hasTable(fullName(table))
+}
+
+export const unmatchedPatterns = (config: Config, tables: readonly TableName[]): string[] =>
+  patternsOf(config, 'table.include.list')
+    .filter((pattern) => !tables.some((table) => pattern.test(fullName(table))))
+    .map(({ source }) => source.slice('^(?:'.length, -')$'.length))
+
+const forms: readonly (readonly [key: string, form: RegExp, message: string])[] = [
+  ['topic.prefix', /^[\w.-]+$/, 'Use only letters, digits, dots, hyphens and underscores.'],
+  ['slot.name', /^[a-z\d_]{1,63}$/, 'Use at most 63 lowercase letters, digits and underscores.'],
+  ['publication.name', /^[\w$-]{1,63}$/, 'Use at most 63 letters, digits, hyphens and underscores.'],
+  ['skipped.operations', /^(?:none|[cudt](?:\s*,\s*[cudt])*)$/, 'Expected `none`, or a list of c, u, d and t.'],
+  ['unavailable.value.placeholder', /^(?!hex:)./, 'Expected text. The `hex:` form is not supported.']
+]
+
+export function checkSettings(config: Config): Problem[] {
+  const problems = forms.flatMap(([key, form, message]) => {
+    const value = config.optional(key)
+    return value === undefined || form.test(value) ? [] : [{ key, message }]
+  })
+  for (const level of Object.keys(filterLevels)) {
+    const [include, exclude] = [`${level}.include.list`, `${level}.exclude.list`]
+    if (config.optional(include) && config.optional(exclude))
+      problems.push({ key: exclude, message: `Set either ${include} or ${exclude}, not both.` })
+    for (const key of [include, exclude]) {
+      // JavaScript would read these Java escapes as plain letters.
+      if (/\\[QEpPAZzh]/.test(config.optional(key) ?? ''))
+        problems.push({ key, message: 'The escapes \\Q, \\p, \\A, \\Z and \\h are not supported.' })
+      try {
+        patternsOf(config, key)
+      } catch (error) {
+        problems.push({ key, message: (error as Error).message })
+      }
+    }
+  }
+  return problems
+}

@@ -1,0 +1,90 @@
+import { logicalTypes, RecordError, type Value } from '../../../kit/index.ts'
+import { unscaledBytes, variableScaleDecimal } from '../../../values/index.ts'
+import { type ColumnType, fieldsOf, named, plain } from './column-type.ts'
+
+const SAFE_DIGITS_MAX = 15
+/** The type modifier of `numeric` includes the size of a value's header. */
+const HEADER_BYTES = 4
+const specialNames: Readonly<Record<string, string>> = {
+  NaN: 'NAN',
+  Infinity: 'POSITIVE_INFINITY',
+  '-Infinity': 'NEGATIVE_INFINITY'
+}
+
+export const parseInt64 = (text: string): Value => (text.length <= SAFE_DIGITS_MAX ? Number(text) : BigInt(text))
+
+function unscaled(text: string): bigint {
+  if (text in specialNames)
+    throw new RecordError(`${text} cannot be written as a decimal. Set decimal.handling.mode to string or double.`)
+  return BigInt(text.replace('.', ''))
+}
+
+const variableScale: ColumnType = {
+  schema: {
+    type: 'struct',
+    optional: false,
+    name: variableScaleDecimal,
+    version: 1,
+    doc: 'Variable scaled decimal',
+    fields: fieldsOf({ scale: plain('int32'), value: plain('bytes') })
+  },
+  parse: (text) => {
+    const point = text.indexOf('.')
+    let end = text.length
+    if (point >= 0) while (text[end - 1] === '0') end--
+    return [point < 0 ? 0 : end - point - 1, unscaledBytes(unscaled(text.slice(0, end)))]
+  },
+  zero: [0, unscaledBytes(0n)]
+}
+
+function decimalType(mode: string, scale: number, parameters: Readonly<Record<string, string>> = {}): ColumnType {
+  if (mode === 'double') return { schema: plain('float64'), parse: Number, zero: 0 }
+  if (mode === 'string') {
+    const zero = scale > 0 ? `0.${'0'.repeat(scale)}` : '0'
+    return { schema: plain('string'), parse: (text) => specialNames[text] ?? text, zero }
+  }
+  const divisor = 10n ** BigInt(Math.max(0, -scale))
+  return {
+    schema: { ...named('bytes', logicalTypes.decimal), parameters: { scale: String(scale), ...parameters } },
+    // PostgreSQL prints exactly as many decimal places as the column's scale.
+    parse: (text) => unscaledBytes(unscaled(text) / divisor),
+    zero: unscaledBytes(0n)
+  }
+}
+
+export function numericType(mode: string, modifier: number): ColumnType {
+  if (modifier < 0) return mode === 'precise' ? variableScale : decimalType(mode, 0)
+  const bits = modifier - HEADER_BYTES
+  // The scale is a signed number of 11 bits.
+  return decimalType(mode, (bits << 21) >> 21, { 'connect.decimal.precision': String(bits >> 16) })
+}
+
+/** The symbols and separators depend on the server's `lc_monetary`, so only the digits and the sign are read. */
+export function moneyType(mode: string, scale: number): ColumnType {
+  const decimal = decimalType(mode, scale)
+  const parse = (text: string) => {
+    const digits = text.replaceAll(/\D/g, '').padStart(scale + 1, '0')
+    const number = scale === 0 ? digits : `${digits.slice(0, -scale)}.${digits.slice(-scale)}`
+    return decimal.parse(/[-(]/.test(text) ? `-${number}` : number)
+  }
+  return { ...decimal, parse }
+}
+
+export function bitsType(length: number): ColumnType {
+  if (length === 1) return { schema: plain('boolean'), parse: (text) => text === '1', zero: false }
+  return {
+    schema: {
+      ...named('bytes', 'io.debezium.data.Bits'),
+      parameters: { length: String(length < 0 ? 2 ** 31 - 1 : length) }
+    },
+    // Debezium writes the bits as a little-endian number without leading zeros.
+    parse: (text) => {
+      const bits = text.replace(/^0+/, '')
+      return Uint8Array.from({ length: Math.ceil(bits.length / 8) }, (_, index) => {
+        const end = bits.length - 8 * index
+        return Number.parseInt(bits.slice(Math.max(0, end - 8), end), 2)
+      })
+    },
+    zero: new Uint8Array()
+  }
+}

@@ -1,0 +1,68 @@
+import { createHash } from 'node:crypto'
+import { logicalTypes, RecordError, type Schema, type Value } from '../../../kit/index.ts'
+import { decimalBytes, scaleOf } from '../../../values/index.ts'
+import type { ColumnType } from './column-type.ts'
+import type { PostgresType } from './lookup.ts'
+
+/** The types whose defaults Debezium puts in schemas, each with the text that stands for a computed default. */
+const computedDefaults = new Map([
+  ...['int2', 'int4', 'int8', 'float4', 'float8', 'varbit', 'bit'].map((name) => [name, '0'] as const),
+  ...['text', 'varchar', 'bpchar', 'xml'].map((name) => [name, ''] as const),
+  ['numeric', '0.0'],
+  ['bool', 'false'],
+  ['json', '{}'],
+  ['jsonb', '{}'],
+  ['uuid', '00000000-0000-0000-0000-000000000000'],
+  ['date', '1970-01-01'],
+  ['time', '00:00:00'],
+  ['timestamp', '1970-01-01 00:00:00'],
+  ['timestamptz', '1970-01-01 00:00:00+00'],
+  ['interval', 'PT0S']
+])
+
+function defaultText(type: PostgresType, expression: string): string | undefined {
+  if (/^\(?[\w.]+\(.*\)|^(?:current_(?:date|time|timestamp)|localtime|localtimestamp)$/is.test(expression))
+    return computedDefaults.get(type.name)
+  if (/^(?:[\d.]+|true|false)$/.test(expression)) return expression
+  return /^'((?:[^']|'')*)'::[^']+$/.exec(expression)?.[1]!.replaceAll("''", "'")
+}
+
+/** Returns the default for a column's schema, from the expression in the catalog. */
+export function defaultOf(type: PostgresType, column: ColumnType, expression: string): Value | undefined {
+  const { schema } = column
+  if (schema.type === 'struct' || !(type.labels || computedDefaults.has(type.name))) return undefined
+  const text = defaultText(type, expression)
+  // PostgreSQL rounds a default such as 1.5 for an integer only when it inserts a row.
+  if (text === undefined || (/^int\d/.test(type.name) && text.includes('.'))) return undefined
+  if (schema.name === logicalTypes.decimal) return decimalBytes(text, scaleOf(schema))
+  if (type.name === 'numeric' && schema.type === 'string' && type.modifier >= 0 && /\d$/.test(text)) {
+    const [whole, fraction = ''] = text.split('.')
+    const zeros = (column.zero as string).slice(2)
+    return zeros === '' ? whole : `${whole}.${fraction.padEnd(zeros.length, '0')}`
+  }
+  try {
+    return column.parse(text)
+  } catch (error) {
+    if (error instanceof RecordError) return undefined
+    throw error
+  }
+}
+
+/** Returns Debezium's stand-in for an unchanged large value, or undefined if the schema cannot hold one. */
+export function placeholderOf(schema: Schema, text: string): Value | undefined {
+  if (schema.type === 'string') return text
+  if (schema.type === 'bytes' && schema.name !== logicalTypes.decimal) return Buffer.from(text)
+  if (schema.type === 'map') return new Map([[text, text]])
+  if (schema.type !== 'array') return undefined
+  if (schema.items.type === 'int32' || schema.items.type === 'int64') return [...Buffer.from(text)]
+  const item = schema.items.name === 'io.debezium.data.Uuid' ? nameUuid(text) : placeholderOf(schema.items, text)
+  return item === undefined ? undefined : [item]
+}
+
+/** Returns a version 3 UUID without a namespace, as Java's `UUID.nameUUIDFromBytes` does. */
+function nameUuid(text: string): string {
+  const bytes = createHash('md5').update(text).digest()
+  bytes[6] = (bytes[6]! & 0x0f) | 0x30
+  bytes[8] = (bytes[8]! & 0x3f) | 0x80
+  return bytes.toString('hex').replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')
+}

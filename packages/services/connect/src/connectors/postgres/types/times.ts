@@ -1,0 +1,115 @@
+import { logicalTypes, RecordError, type Value } from '../../../kit/index.ts'
+import { type ColumnType, named } from './column-type.ts'
+
+// The parsers expect the session settings DateStyle=ISO, IntervalStyle=iso_8601 and TimeZone=UTC.
+
+const DAY_SECONDS = 86_400
+const DAY_MS = 1000 * DAY_SECONDS
+/** The Gregorian calendar repeats after 400 years, which have this many days. */
+const CYCLE_DAYS = 146_097
+const MONTH_DAYS = 365.25 / 12
+/** The numbers that Debezium writes for infinite values. */
+const infiniteDates: Readonly<Record<string, number>> = { infinity: -2_147_472_692, '-infinity': -2_147_472_691 }
+const infiniteTimestamps: Readonly<Record<string, bigint>> = {
+  infinity: 9_223_372_036_825_200_000n,
+  '-infinity': -9_223_372_036_832_400_000n
+}
+
+const debezium = (type: 'int32' | 'int64' | 'string', name: string) => named(type, `io.debezium.time.${name}`)
+const twoDigits = (text: string, at: number): number => 10 * text.charCodeAt(at) + text.charCodeAt(at + 1) - 11 * 48
+
+function yearOf(text: string): number {
+  const year = Number.parseInt(text, 10)
+  return text.endsWith('BC') ? 1 - year : year
+}
+
+function epochDays(text: string): number {
+  const [year, at] = [yearOf(text), text.indexOf('-')]
+  // Date.UTC does not cover all of PostgreSQL's years, so the date is moved to the cycle that starts in 2000.
+  const cycles = Math.floor(year / 400) - 5
+  return (
+    Date.UTC(year - 400 * cycles, twoDigits(text, at + 1) - 1, twoDigits(text, at + 4)) / DAY_MS + cycles * CYCLE_DAYS
+  )
+}
+
+function microsOfDay(text: string, at: number): number {
+  const seconds = 3600 * twoDigits(text, at) + 60 * twoDigits(text, at + 3) + twoDigits(text, at + 6)
+  return 1e6 * seconds + (text[at + 8] === '.' ? Math.round(1e6 * Number.parseFloat(text.slice(at + 8))) : 0)
+}
+
+export const dateType = (mode: string): ColumnType => ({
+  schema: mode === 'connect' ? named('int32', logicalTypes.date) : debezium('int32', 'Date'),
+  parse: (text) => (text.endsWith('y') ? infiniteDates[text]! : epochDays(text)),
+  zero: 0
+})
+
+const hasMillis = (precision: number) => precision >= 0 && precision <= 3
+
+export function timeType(mode: string, precision: number): ColumnType {
+  if (mode !== 'connect' && !(mode === 'adaptive' && hasMillis(precision)))
+    return { schema: debezium('int64', 'MicroTime'), parse: (text) => microsOfDay(text, 0), zero: 0 }
+  const schema = mode === 'connect' ? named('int32', logicalTypes.time) : debezium('int32', 'Time')
+  return { schema, parse: (text) => Math.floor(microsOfDay(text, 0) / 1000), zero: 0 }
+}
+
+export function timestampType(mode: string, precision: number): ColumnType {
+  const isMillis = mode === 'connect' || (mode !== 'microseconds' && hasMillis(precision))
+  const unitUs = isMillis ? 1000 : 1
+  const perDay = (1e6 * DAY_SECONDS) / unitUs
+  const parse = (text: string): Value => {
+    if (text.endsWith('y')) return infiniteTimestamps[text]!
+    const [days, time] = [epochDays(text), Math.floor(microsOfDay(text, text.indexOf(' ') + 1) / unitUs)]
+    if (Number.isSafeInteger((Math.abs(days) + 1) * perDay)) return days * perDay + time
+    const exact = BigInt(days) * BigInt(perDay) + BigInt(time)
+    if (exact !== BigInt.asIntN(64, exact)) throw new RecordError(`${text} is too late for a 64-bit timestamp.`)
+    return exact
+  }
+  const name = isMillis ? 'Timestamp' : 'MicroTimestamp'
+  return {
+    schema: mode === 'connect' ? named('int64', logicalTypes.timestamp) : debezium('int64', name),
+    parse,
+    zero: 0
+  }
+}
+
+export function zonedTimestampType(precision: number): ColumnType {
+  const parse = (text: string) => {
+    if (text.endsWith('y')) return text
+    const [year, at] = [yearOf(text), text.indexOf('-')]
+    const sign = year < 0 ? '-' : year > 9999 ? '+' : ''
+    const date = `${sign}${String(Math.abs(year)).padStart(4, '0')}${text.slice(at, at + 6)}`
+    const fraction = text.slice(at + 16, text.indexOf('+')).padEnd(precision < 0 ? 6 : precision, '0')
+    return `${date}T${text.slice(at + 7, at + 15)}${fraction && '.'}${fraction}Z`
+  }
+  return { schema: debezium('string', 'ZonedTimestamp'), parse, zero: parse('1970-01-01 00:00:00+00') }
+}
+
+export const zonedTimeType: ColumnType = {
+  schema: debezium('string', 'ZonedTime'),
+  parse: (text) => {
+    if (text === '24:00:00+00') return '24:00:00Z'
+    const [, fraction = '', sign, hours, minutes = 0, seconds = 0] = /(\.\d+)?([+-])(\d+):?(\d+)?:?(\d+)?$/.exec(text)!
+    const offset = (sign === '-' ? -1 : 1) * (3600 * Number(hours) + 60 * Number(minutes) + Number(seconds))
+    const utc = new Date(1000 * (Math.floor(microsOfDay(text, 0) / 1e6) - offset))
+    return `${utc.toISOString().slice(11, 19)}${fraction}Z`
+  },
+  zero: '00:00:00Z'
+}
+
+const intervalForm = /^P(?:(-?\d+)Y)?(?:(-?\d+)M)?(?:(-?\d+)D)?(?:T(?:(-?\d+)H)?(?:(-?\d+)M)?(?:(-?[\d.]+)S)?)?$/
+
+export function intervalType(mode: string): ColumnType {
+  const parse = (text: string): Value => {
+    const parts = intervalForm.exec(text)
+    if (!parts) throw new RecordError(`The interval ${text} cannot be written as a duration.`)
+    const [, years = 0, months = 0, days = 0, hours = 0, minutes = 0, seconds = 0] = parts
+    if (mode === 'string') return `P${years}Y${months}M${days}DT${hours}H${minutes}M${seconds}S`
+    const allDays = (12 * Number(years) + Number(months)) * MONTH_DAYS + Number(days)
+    const micros = Math.trunc((((24 * allDays + Number(hours)) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1e6)
+    if (Math.abs(micros) >= 2 ** 63)
+      throw new RecordError(`The interval ${text} is too long for microseconds. Set interval.handling.mode to string.`)
+    return Number.isSafeInteger(micros) ? micros : BigInt(micros)
+  }
+  const schema = mode === 'string' ? debezium('string', 'Interval') : debezium('int64', 'MicroDuration')
+  return { schema, parse, zero: parse('PT0S') }
+}

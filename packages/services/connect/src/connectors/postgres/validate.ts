@@ -1,0 +1,152 @@
+import type { Config, ConnectorContext, Problem } from '../../kit/index.ts'
+import { Catalog, type Database, select } from './catalog.ts'
+import { openSession } from './io/session.ts'
+import { abridged, planTables, type TablePlan } from './publication.ts'
+import { filterOf, fullName, slotNameOf, unmatchedPatterns } from './settings.ts'
+import { incompatibleSlot, readSlot } from './slot.ts'
+import { TableFormat } from './table-format.ts'
+
+const SERVER_VERSION_MIN = 130_000
+const keyOfSqlState: Readonly<Record<string, string>> = {
+  '28P01': 'database.password',
+  '28000': 'database.user',
+  '42501': 'database.user',
+  '3D000': 'database.dbname'
+}
+
+const warning = (key: string, message: string): Problem => ({ key, message, isWarning: true })
+
+function connectionProblem(what: string, error: unknown): Problem {
+  const { code = '', message } = error as Error & { code?: string }
+  return { key: keyOfSqlState[code] ?? 'database.hostname', message: `Cannot ${what}: ${message}` }
+}
+
+export async function validate(context: ConnectorContext): Promise<Problem[]> {
+  const { config } = context
+  let database
+  try {
+    database = await openSession(context)
+  } catch (error) {
+    return [connectionProblem('connect to PostgreSQL', error)]
+  }
+  try {
+    const [[version]] = (await database.rows('SHOW server_version_num')) as [[string]]
+    if (Number(version) < SERVER_VERSION_MIN)
+      return [{ key: 'database.hostname', message: 'PostgreSQL 13 or later is required.' }]
+    const plan = await planTables(database, config)
+    return [
+      ...plan.problems,
+      ...(config.string('snapshot.mode') === 'initial_only' ? [] : await replicationProblems(context, database, plan)),
+      ...tableProblems(config, plan),
+      ...(await columnProblems(config, database, plan))
+    ]
+  } finally {
+    database.close()
+  }
+}
+
+async function replicationProblems(
+  context: ConnectorContext,
+  database: Database,
+  { publication }: TablePlan
+): Promise<Problem[]> {
+  const { config } = context
+  const [server] = await select<{ walLevel: string; freeSlots: number; isSuperuser: boolean; canCreate: boolean }>(
+    database,
+    `SELECT current_setting('wal_level') AS "walLevel", has_database_privilege(current_database(), 'CREATE') AS "canCreate",
+       current_setting('max_replication_slots')::int - (SELECT count(*) FROM pg_replication_slots) AS "freeSlots",
+       current_setting('is_superuser')::bool OR EXISTS (SELECT FROM pg_roles
+         WHERE rolname ~ '^(rds_superuser|cloudsqlsuperuser|azure_pg_admin)$' AND pg_has_role(oid, 'USAGE')) AS "isSuperuser"`
+  )
+  const { walLevel, freeSlots, isSuperuser, canCreate } = server!
+  if (walLevel !== 'logical')
+    return [
+      {
+        key: 'database.hostname',
+        message: `The server's wal_level is ${walLevel}. Set it to logical and restart PostgreSQL.`
+      }
+    ]
+  const problems: Problem[] = []
+  await openSession(context, { isReplication: true }).then(
+    (session) => session.close(),
+    (error: unknown) =>
+      problems.push(connectionProblem('open a replication connection, which needs the REPLICATION attribute', error))
+  )
+  const slot = await readSlot(database, config)
+  if (!slot && freeSlots <= 0)
+    problems.push({
+      key: 'slot.name',
+      message: 'The server has no free replication slot. Drop one, or raise max_replication_slots.'
+    })
+  if (slot && !slot.isCompatible) problems.push({ key: 'slot.name', message: incompatibleSlot(config) })
+  else if (slot?.pid && !slot.holder?.endsWith(` ${context.name}`))
+    problems.push(
+      warning(
+        'slot.name',
+        `The slot ${slotNameOf(config)} is in use by ${slot.holder}. Each connector needs its own slot.`
+      )
+    )
+  const mode = config.string('publication.autocreate.mode')
+  if (!publication && mode === 'all_tables' && !isSuperuser)
+    problems.push({
+      key: 'publication.autocreate.mode',
+      message: 'Only a superuser can publish all tables. Use the mode filtered, or create the publication first.'
+    })
+  if (!publication && mode === 'filtered' && !canCreate)
+    problems.push({
+      key: 'database.user',
+      message: 'The user needs the CREATE privilege on the database to create the publication.'
+    })
+  if (publication && !publication.hasAllChanges)
+    problems.push(warning('publication.name', 'The publication omits inserts, updates or deletes.'))
+  return problems
+}
+
+function tableProblems(config: Config, { all, tables, skipped, problems: refusals }: TablePlan): Problem[] {
+  const key = 'table.include.list'
+  const problems = unmatchedPatterns(config, all).map((pattern) =>
+    warning(key, `No table matches ${pattern}. Patterns are matched against SCHEMA.TABLE, such as public.orders.`)
+  )
+  if (refusals.length === 0 && skipped.length > 0)
+    problems.push(warning(key, `Some tables are not read. ${abridged(skipped)}.`))
+  else if (tables.length + skipped.length + problems.length === 0)
+    problems.push(warning(key, 'None of the existing tables is chosen.'))
+  const unreadable = tables.filter(({ isReadable }) => !isReadable).map(fullName)
+  if (unreadable.length > 0 && !['no_data', 'never'].includes(config.string('snapshot.mode')))
+    problems.push({
+      key: 'database.user',
+      message: `The snapshot needs the SELECT privilege on ${abridged(unreadable)}.`
+    })
+  return problems
+}
+
+async function columnProblems(config: Config, database: Database, { tables }: TablePlan): Promise<Problem[]> {
+  const catalog = new Catalog(database)
+  const hasColumn = filterOf(config, 'column')
+  const problems: Problem[] = []
+  const [unknown, generated]: [string[], string[]] = [[], []]
+  for (const table of tables) {
+    const shape = await catalog.describe(table, table.columns)
+    generated.push(...shape.generated.map((name) => `${fullName(table)}.${name}`).filter(hasColumn))
+    try {
+      unknown.push(...new TableFormat(config, shape).skippedColumns)
+    } catch (error) {
+      problems.push({ key: 'table.include.list', message: (error as Error).message })
+    }
+  }
+  if (unknown.length > 0)
+    problems.push(
+      warning(
+        'include.unknown.datatypes',
+        `Columns of unknown types are omitted unless this is true: ${abridged(unknown)}.`
+      )
+    )
+  if (generated.length > 0)
+    problems.push(
+      warning(
+        'column.exclude.list',
+        `Generated columns are omitted, because PostgreSQL does not publish them: ${abridged(generated)}.`
+      )
+    )
+  return problems
+}
