@@ -1,0 +1,35 @@
+import { constants } from 'node:fs'
+import type { Sink, SinkContext } from '../../../kit/index.ts'
+import { javaText } from '../../../values/index.ts'
+import { validateFile, withFile } from './file.ts'
+
+const APPEND = constants.O_WRONLY | constants.O_CREAT | constants.O_APPEND
+
+export const fileStreamSink: Sink = {
+  validate: (context) => validateFile(context, 'write'),
+  async open(context) {
+    await append(context, '')
+    return {
+      assign: async () => [],
+      async write({ records, ends }) {
+        const text = records.map(({ valueSchema, value }) => `${javaText(valueSchema, value)}\n`).join('')
+        if (text !== '') await append(context, text)
+        return ends
+      },
+      close: async () => {}
+    }
+  }
+}
+
+function append(context: SinkContext, text: string): Promise<void> {
+  return withFile(context, APPEND, async (handle, size) => {
+    try {
+      await handle.appendFile(text)
+      await handle.datasync()
+    } catch (error) {
+      // Otherwise each attempt on a full disk would leave a part of a line behind.
+      await handle.truncate(size)
+      throw error
+    }
+  })
+}

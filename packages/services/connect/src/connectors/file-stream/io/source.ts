@@ -1,0 +1,100 @@
+import { isUtf8 } from 'node:buffer'
+import { constants } from 'node:fs'
+import {
+  type ConnectRecord,
+  DataLossError,
+  RecordError,
+  type Schema,
+  type Source,
+  type SourceBatch,
+  type SourceOffset,
+  type TaskContext
+} from '../../../kit/index.ts'
+import { completeLines } from '../lines.ts'
+import { isMissing, validateFile, withFile } from './file.ts'
+
+const POLL_MS = 200
+const CHUNK_BYTES = 256 << 10
+const LINE_BYTES_MAX = 16 << 20
+/** This many bytes before the position are read again, to notice that the file was replaced. */
+const OVERLAP_BYTES = 256
+const valueSchema: Schema = { type: 'string', optional: false }
+
+export const fileStreamSource: Source = { validate: (context) => validateFile(context, 'read'), read }
+
+function savedPosition(filename: string, offsets: readonly SourceOffset[]): number {
+  const position = offsets.find(({ partition }) => partition['filename'] === filename)?.offset?.['position'] ?? 0
+  if (!/^\d+$/.test(String(position)))
+    throw new Error(
+      `The position in ${filename} must be a non-negative integer. Stop the connector and alter its offsets.`
+    )
+  return Number(position)
+}
+
+async function* read(context: TaskContext, offsets: readonly SourceOffset[]): AsyncGenerator<SourceBatch> {
+  const filename = context.config.string('file')
+  let position = savedPosition(filename, offsets)
+  let overlap: Buffer = Buffer.alloc(0)
+  let length = CHUNK_BYTES
+  while (!context.stopping.aborted) {
+    const start = position - overlap.length
+    const chunk = await readChunk(context, start, overlap.length + length)
+    if (chunk && (chunk.size < position || !overlap.equals(chunk.bytes.subarray(0, overlap.length))))
+      throw new DataLossError(
+        `${filename} was truncated or replaced after ${position} bytes had been read. Lines that the old file had after that position were not read. To read the new file from its start, stop the connector and reset its offsets.`
+      )
+    context.report({ waitingFor: chunk ? null : filename, unreadBytes: chunk ? chunk.size - position : null })
+    const lines = chunk ? completeLines(chunk.bytes, overlap.length) : []
+    const end = lines.at(-1)?.end
+    if (end !== undefined) {
+      yield* batchesOf(context, lines, start, position)
+      position = start + end
+      overlap = Buffer.from(chunk!.bytes.subarray(Math.max(0, end - OVERLAP_BYTES), end))
+      length = CHUNK_BYTES
+    } else if (chunk === undefined || chunk.size <= position + length) await context.pause(POLL_MS)
+    else if (length < LINE_BYTES_MAX) length *= 4
+    else
+      throw new Error(
+        `The line at byte ${position} of ${filename} is longer than 16 MiB. To skip it, stop the connector and alter its offsets.`
+      )
+  }
+}
+
+async function readChunk(context: TaskContext, start: number, length: number) {
+  try {
+    return await withFile(context, constants.O_RDONLY, async (handle, size) => {
+      const buffer = Buffer.allocUnsafe(Math.max(0, Math.min(length, size - start)))
+      const { bytesRead } = await handle.read(buffer, 0, buffer.length, start)
+      return { size, bytes: buffer.subarray(0, bytesRead) }
+    })
+  } catch (error) {
+    if (isMissing(error)) return undefined
+    throw error
+  }
+}
+
+/** `chunkStart` is the position in the file to which the lines' indexes refer. */
+async function* batchesOf(
+  { config, clock, reject }: TaskContext,
+  lines: ReturnType<typeof completeLines>,
+  chunkStart: number,
+  firstPosition: number
+): AsyncGenerator<SourceBatch> {
+  const [filename, topic, batchSize] = [config.string('file'), config.string('topic'), config.number('batch.size')]
+  const timestamp = clock.wallMs()
+  const records: ConnectRecord[] = []
+  let position = firstPosition
+  const take = (): SourceBatch => ({
+    records: records.splice(0),
+    offsets: [{ partition: { filename }, offset: { position } }]
+  })
+  for (const { bytes, end } of lines) {
+    const isText = isUtf8(bytes)
+    if (records.length === batchSize || (!isText && records.length > 0)) yield take()
+    if (isText) records.push({ topic, timestamp, keySchema: null, key: null, valueSchema, value: bytes.toString() })
+    else
+      await reject({ place: `${filename}, byte ${position}`, bytes }, new RecordError('The line is not valid UTF-8.'))
+    position = chunkStart + end
+  }
+  yield take()
+}
