@@ -13,3 +13,9 @@ export interface ChildSettings {
 export interface ValidationCall extends ChildSettings {
   readonly name: string
 }
+
+/** The result of the call `connect.topicLimits`. */
+export interface TopicLimits {
+  readonly bytesMax: number
+  readonly isCompacted: boolean
+}

@@ -1,0 +1,13 @@
+// The entry point of the process that connects to another system for one request of the API.
+import { connectToBroker } from '@gregor/jobs/child'
+import type { ValidationCall } from '../runtime/calls.ts'
+import { cleanUp, validate, type ValidationPorts } from '../runtime/validation.ts'
+import { openGuard } from '../safety/io/guard.ts'
+
+const ports: ValidationPorts = {
+  ...connectToBroker({
+    validate: (call: ValidationCall) => validate(call, ports),
+    cleanUp: (call: ValidationCall) => cleanUp(call, ports)
+  }),
+  openGuard
+}

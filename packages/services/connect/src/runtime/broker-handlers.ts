@@ -1,0 +1,13 @@
+import { type Caller, type HttpNode, permissions, topicConfigOf } from '@gregor/http'
+import type { CallHandlers, JobDefinition } from '@gregor/jobs'
+import type { TopicLimits } from './calls.ts'
+
+/** Returns the broker's side of the calls that a task makes. An owner who may write to a topic may not read its configs. */
+export const runtimeHandlers = (node: HttpNode, owner: Caller, job: Pick<JobDefinition, 'name'>): CallHandlers => ({
+  'connect.logSkipped': (text: string) => node.logger.warn({ job: job.name }, `a connector skipped a record. ${text}`),
+  'connect.topicLimits': ({ topic }: { readonly topic: string }): TopicLimits => {
+    owner.require(permissions.topic.describe, topic)
+    const config = topicConfigOf(node, topic)
+    return { bytesMax: config['max.message.bytes'], isCompacted: config['cleanup.policy'].includes('compact') }
+  }
+})

@@ -1,0 +1,125 @@
+import { checked, partitionOfKey, retry, unlessCode } from '@gregor/client'
+import type { ChildContext } from '@gregor/jobs'
+import { ErrorCode, type NewRecord } from '@gregor/protocol'
+import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
+import { RecordError } from '../kit/index.ts'
+import type { TopicLimits } from './calls.ts'
+
+/** New partitions and changed limits are noticed after this time. */
+const REFRESH_MS = 30_000
+const CREATION_MS = 15_000
+/** Upper bounds for the batch header with a record's own fields, and for the lengths in a record header. */
+const RECORD_OVERHEAD_BYTES = 96
+const HEADER_OVERHEAD_BYTES = 10
+/** Records without a key move to the next partition after this many bytes, as in Kafka's producer (KIP-794). */
+const STICKY_BYTES = 16_384
+
+/** The keys `partitions` and `replication.factor`, and topic configs, as below `topic.creation.default.` (KIP-158). */
+export type TopicCreation = ReadonlyMap<string, string>
+
+export interface PlacedRecord extends NewRecord {
+  readonly topic: string
+  readonly partition: number
+  readonly bytes: number
+  readonly isDeadLetter?: true
+}
+
+export function sizeOf({ key, value, headers }: NewRecord): number {
+  let bytes = RECORD_OVERHEAD_BYTES + (key?.length ?? 0) + (value?.length ?? 0)
+  if (headers !== undefined)
+    for (const header of headers) bytes += HEADER_OVERHEAD_BYTES + Buffer.byteLength(header.key) + (header.value?.length ?? 0)
+  return bytes
+}
+
+export class OutputTopic {
+  readonly name: string
+  readonly limits: TopicLimits
+  readonly #partitions: number
+  #unkeyedBytes: number
+
+  constructor(name: string, partitions: number, limits: TopicLimits, firstPartition = 0) {
+    this.name = name
+    this.limits = limits
+    this.#partitions = partitions
+    this.#unkeyedBytes = firstPartition * STICKY_BYTES
+  }
+
+  /** Throws a RecordError for a record that the broker would reject, because that would abort the whole transaction. */
+  place(record: NewRecord, chosen?: number): PlacedRecord {
+    const { name: topic, limits } = this
+    const { key, value, timestamp, headers = [] } = record
+    const bytes = sizeOf(record)
+    if (bytes > limits.bytesMax)
+      throw new RecordError(`The record needs ${bytes} bytes, but topic ${topic} allows ${limits.bytesMax}. Raise the topic's max.message.bytes.`)
+    if (key === null && limits.isCompacted)
+      throw new RecordError(`The record has no key, but topic ${topic} is compacted. Set a key, for example with the ValueToKey transform.`)
+    if (chosen !== undefined && chosen >= this.#partitions)
+      throw new RecordError(`Topic ${topic} has no partition ${chosen}. Add partitions with \`gregor topics alter\`.`)
+    const partition = chosen ?? (key === null ? this.#sticky(bytes) : partitionOfKey(key, this.#partitions))
+    return { topic, partition, key, value, timestamp, headers, bytes }
+  }
+
+  #sticky(bytes: number): number {
+    const partition = Math.floor(this.#unkeyedBytes / STICKY_BYTES) % this.#partitions
+    this.#unkeyedBytes += Math.min(bytes, STICKY_BYTES)
+    return partition
+  }
+}
+
+/** Looks up the topics that a task writes to, and creates those that are missing. */
+export class OutputTopics {
+  readonly #context: ChildContext
+  readonly #creation: TopicCreation
+  readonly #topics = new Map<string, OutputTopic>()
+  #refreshes = 0
+  #refreshedAtMs = -Infinity
+
+  constructor(context: ChildContext, creation: TopicCreation) {
+    this.#context = context
+    this.#creation = creation
+  }
+
+  /** Call this once for each batch. */
+  forgetOld(): void {
+    const nowMs = this.#context.clock.monotonicMs()
+    if (nowMs - this.#refreshedAtMs < REFRESH_MS) return
+    this.#refreshedAtMs = nowMs
+    this.#refreshes++
+    this.#topics.clear()
+  }
+
+  get(name: string): OutputTopic | Promise<OutputTopic> {
+    return this.#topics.get(name) ?? this.#open(name)
+  }
+
+  async #open(name: string): Promise<OutputTopic> {
+    const context = this.#context
+    if (!/^[\w.-]{1,249}$/.test(name) || /^\.\.?$/.test(name))
+      throw new RecordError(`${JSON.stringify(name.slice(0, 300))} is not a valid topic name. A name has 1 to 249 letters, digits, ".", "_" and "-". Rename it with the RegexRouter transform.`)
+    const { partitions } = await retry(context, async () => {
+      const existing = await unlessCode(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, context.cluster.topic(name))
+      if (existing !== undefined) return existing
+      await this.#create(name)
+      return context.cluster.topic(name)
+    })
+    const limits = (await context.call('connect.topicLimits', { topic: name })) as TopicLimits
+    const topic = new OutputTopic(name, partitions.length, limits, this.#refreshes)
+    this.#topics.set(name, topic)
+    return topic
+  }
+
+  async #create(name: string): Promise<void> {
+    const { partitions = -1, 'replication.factor': replicas = -1, ...configs } = Object.fromEntries(this.#creation)
+    const topic = {
+      name,
+      numPartitions: Number(partitions),
+      replicationFactor: Number(replicas),
+      assignments: [],
+      configs: Object.entries(configs).map(([key, value]) => ({ name: key, value }))
+    }
+    const request = { topics: [topic], timeoutMs: CREATION_MS, validateOnly: false }
+    const { topics } = await this.#context.cluster.request(CreateTopicsApi, request, { extraMs: CREATION_MS })
+    const { errorCode, errorMessage } = topics[0]!
+    if (errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS) checked(errorCode, `Topic ${name} cannot be created`, errorMessage)
+  }
+}

@@ -1,0 +1,97 @@
+import { asError } from '@gregor/base'
+import { Producer } from '@gregor/client'
+import type { TaskContext as JobContext, RunTask } from '@gregor/jobs'
+import { configOf, maskText } from '../config/index.ts'
+import { openConverter } from '../converters/open.ts'
+import { DataLossError, type Guard, type QueueSinkContext, RecordError, type SinkRecord, type TaskContext } from '../kit/index.ts'
+import type { SafetySettings } from '../safety/settings.ts'
+import { openTransforms } from '../transforms/open.ts'
+import { BadRecords } from './bad-records.ts'
+import type { ChildSettings } from './calls.ts'
+import { decodeRecords, Origin } from './sink/decoder.ts'
+import { SinkTask } from './sink/sink-task.ts'
+import { runSource } from './source/run-source.ts'
+import { readStoredState, type StoredState, topicRecord } from './stored-offsets.ts'
+import { SinkCommits } from './sink/sink-commits.ts'
+import { statusReporter } from './status-reporter.ts'
+import type { TaskParts } from './task-parts.ts'
+
+/** The longest pause before a connector tries an unavailable target again. */
+const TARGET_PAUSE_MS_MAX = 5000
+/** A batch of this size is sent while the next one fills. */
+const BATCH_BYTES_MAX = 256 << 10
+
+export type OpenGuard = (settings: SafetySettings) => Guard
+
+/** Returns the function that runs each task of the connector in this process. */
+export function connectorTasks(openGuard: OpenGuard): RunTask {
+  const restore = sharedRestore()
+  let settings: Promise<unknown> | undefined
+  return async (kafka) => {
+    try {
+      await runTask(kafka, (await (settings ??= kafka.call('connect.settings'))) as ChildSettings, { openGuard, restore })
+    } catch (cause) {
+      if (kafka.stopping.aborted) return
+      const error = asError(cause)
+      const needsOperator = error instanceof RecordError || error instanceof DataLossError
+      // Only the message leaves the process, because a driver's error can have secrets in its other fields.
+      throw Object.assign(new Error(messageOf(error)), needsOperator ? {} : { pauseMsMax: TARGET_PAUSE_MS_MAX })
+    }
+  }
+}
+
+/** Node reports a refused connection to several addresses as an AggregateError without a message. */
+export const messageOf = (error: Error): string =>
+  error.message || (error instanceof AggregateError ? error.errors.map((one) => asError(one).message).join('; ') : error.name)
+
+async function runTask(
+  kafka: JobContext,
+  settings: ChildSettings,
+  { openGuard, restore }: { readonly openGuard: OpenGuard; readonly restore: ReturnType<typeof sharedRestore> }
+): Promise<void> {
+  const { job, task, clock, pause, stopping, directory, call, transactionalId } = kafka
+  const { plugin, config } = configOf(settings.config)
+  const producer = new Producer(kafka, { transaction: { transactionalId }, batchBytesMax: BATCH_BYTES_MAX })
+  const [stored, program] = await Promise.all([producer.initTransactions().then(() => restore(kafka)), plugin.load()])
+  const { name, id, taskCount } = job
+  const report = statusReporter(kafka)
+  const context = { name, id, task, taskCount, config, clock, pause, stopping, directory, report, guard: openGuard(settings.safety) }
+  const parts: TaskParts = {
+    kafka,
+    context,
+    producer,
+    stored,
+    codec: { key: openConverter(config, 'key', call), value: openConverter(config, 'value', call), transform: openTransforms(config) },
+    badRecords: new BadRecords({ ...context, kafka, mask: (text) => maskText(text, settings.secrets) })
+  }
+  if ('read' in program) return runSource(program, parts)
+  if ('open' in program) return new SinkTask(parts).run(program)
+  await new SinkCommits(parts).writeState(config.list('topics').map((topic) => topicRecord(topic, true)))
+  return program.consume(queueContext(parts))
+}
+
+/** Reads the state once, after every task has fenced its predecessor, which may have had other partitions. */
+function sharedRestore(): (kafka: JobContext) => Promise<StoredState> {
+  const waiting: ((state: Promise<StoredState>) => void)[] = []
+  return (kafka) =>
+    new Promise((resolve) => {
+      if (waiting.push(resolve) < kafka.job.taskCount) return
+      const state = kafka.createStateTopic().then(() => readStoredState(kafka, kafka.stateTopic))
+      for (const resume of waiting) resume(state)
+    })
+}
+
+function queueContext({ kafka, context, codec }: TaskParts): QueueSinkContext {
+  const reject: TaskContext['reject'] = (_, error) => Promise.reject(error)
+  return {
+    ...context,
+    kafka,
+    reject,
+    groupId: kafka.groupId,
+    decode: async (record) => {
+      const decoded: SinkRecord[] = []
+      await decodeRecords([new Origin(record, record)], decoded, { codec, onBadRecord: ({ error }) => Promise.reject(error) })
+      return decoded[0] ?? null
+    }
+  }
+}

@@ -1,0 +1,59 @@
+import { compilePattern } from '@gregor/base'
+import { checked, partitionOfKey, partitionText } from '@gregor/client'
+import { ErrorCode } from '@gregor/protocol'
+import type { MetadataResponseTopic } from '@gregor/protocol/messages/metadata'
+import type { AssignedPartition, TaskContext } from '../../kit/index.ts'
+
+type Topic = Pick<MetadataResponseTopic, 'name' | 'topicId' | 'errorCode'> & { readonly partitions: readonly unknown[] }
+
+/** Decides which partitions a sink's task reads. A partition never moves to another task when others appear. */
+export class InputTopics {
+  /** Null if `topics.regex` selects the topics. */
+  readonly names: readonly string[] | null
+  readonly #task: Pick<TaskContext, 'task' | 'taskCount'>
+  readonly #selects: (name: string) => boolean
+  readonly #topicIds = new Map<string, string>()
+  readonly #assigned = new Set<string>()
+
+  constructor({ config, task, taskCount }: Pick<TaskContext, 'config' | 'task' | 'taskCount'>) {
+    const names = [...new Set(config.list('topics'))]
+    const pattern = names.length > 0 ? undefined : compilePattern(config.string('topics.regex'))
+    if (typeof pattern === 'string') throw new Error(`topics.regex is not valid: ${pattern}.`)
+    const deadLetters = config.optional('errors.deadletterqueue.topic.name')
+    this.names = pattern === undefined ? names : null
+    this.#task = { task, taskCount }
+    this.#selects = (name) => pattern === undefined || (pattern(name) && name !== deadLetters && !name.startsWith('__'))
+  }
+
+  /** The listed topics that do not exist yet. */
+  get missing(): string[] {
+    return (this.names ?? []).filter((name) => !this.#topicIds.has(name))
+  }
+
+  topicIdOf(name: string): string | undefined {
+    return this.#topicIds.get(name)
+  }
+
+  /** Returns this task's new partitions. Throws if a topic was deleted, because its positions no longer apply. */
+  update(metadata: readonly Topic[]): AssignedPartition[] {
+    const topics = metadata.filter(({ name, errorCode }) => errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && this.#selects(name!))
+    for (const { name, errorCode } of topics) checked(errorCode, `Topic ${name} cannot be read`)
+    const current = new Map(topics.map(({ name, topicId }) => [name!, topicId]))
+    for (const [name, topicId] of this.#topicIds)
+      if (current.get(name) !== topicId)
+        throw new Error(`Topic ${name} was deleted, with any records that the connector had not written yet. The connector starts again, and reads a new topic of that name from its beginning.`)
+    return topics.flatMap(({ name, topicId, partitions }) => {
+      this.#topicIds.set(name!, topicId)
+      const all = partitions.map((_, partition) => ({ topic: name!, partition, topicId }))
+      const added = all.filter((place) => this.#isOwn(place) && !this.#assigned.has(partitionText(place)))
+      for (const place of added) this.#assigned.add(partitionText(place))
+      return added
+    })
+  }
+
+  #isOwn({ topic, partition }: AssignedPartition): boolean {
+    const { task, taskCount } = this.#task
+    const first = this.names?.indexOf(topic) ?? partitionOfKey(Buffer.from(topic), taskCount)
+    return (first + partition) % taskCount === task
+  }
+}

@@ -1,0 +1,97 @@
+import { Semaphore } from '@gregor/base'
+import { checked, fetchCommitted, partitionText, retry, unlessFailed } from '@gregor/client'
+import type { AssignedPartition, KafkaOffset } from '../../kit/index.ts'
+import type { PlacedRecord } from '../output-topics.ts'
+import type { StateRecord } from '../stored-offsets.ts'
+import type { TaskParts } from '../task-parts.ts'
+
+/** An offset's metadata names its topic's id, so that it is never applied to a new topic with the same name. */
+const TOPIC_ID_PREFIX = 'topicId='
+
+/** Writes a sink's offsets, state and dead letters. It uses transactions, because a fenced task cannot commit them. */
+export class SinkCommits {
+  readonly #parts: Pick<TaskParts, 'kafka' | 'producer'>
+  readonly #oneAtATime = new Semaphore(1)
+  readonly #topicIds = new Map<string, string>()
+  readonly #durable = new Map<string, number>()
+  readonly #uncommitted = new Map<string, KafkaOffset>()
+  #failure: { readonly error: unknown } | undefined
+
+  constructor(parts: Pick<TaskParts, 'kafka' | 'producer'>) {
+    this.#parts = parts
+  }
+
+  get hasUncommitted(): boolean {
+    return this.#uncommitted.size > 0
+  }
+
+  /** Returns the group's offsets. Call this before `advance` gets offsets of these partitions. */
+  async load(partitions: readonly AssignedPartition[]): Promise<KafkaOffset[]> {
+    const { kafka } = this.#parts
+    for (const { topic, topicId } of partitions) this.#topicIds.set(topic, topicId)
+    const offsets = await retry(kafka, async () => {
+      const coordinator = await kafka.cluster.coordinator(kafka.groupId, kafka.pause)
+      const found = await fetchCommitted(coordinator, kafka.groupId, { partitions })
+      checked(found.errorCode, `The offsets of group ${kafka.groupId} cannot be read`)
+      return found.offsets
+    })
+    return offsets
+      .filter(({ topic, metadata = '' }) => !metadata.startsWith(TOPIC_ID_PREFIX) || metadata === this.#metadataOf(topic))
+      .map(({ topic, partition, offset }) => ({ topic, partition, offset }))
+  }
+
+  /** Notes the offsets below which all records are durable. */
+  advance(offsets: readonly KafkaOffset[]): void {
+    for (const { topic, partition, offset } of offsets) {
+      const name = partitionText({ topic, partition })
+      if (offset <= (this.#durable.get(name) ?? -1)) continue
+      this.#durable.set(name, offset)
+      this.#uncommitted.set(name, { topic, partition, offset })
+    }
+  }
+
+  commitOffsets(): Promise<void> {
+    const { kafka, producer } = this.#parts
+    return this.#transaction(() => {
+      const offsets = Array.from(this.#uncommitted.values(), (at) => ({ ...at, metadata: this.#metadataOf(at.topic) }))
+      this.#uncommitted.clear()
+      return producer.sendOffsets(kafka.groupId, offsets)
+    })
+  }
+
+  writeState(records: readonly StateRecord[]): Promise<void> {
+    const { stateTopic: topic, clock } = this.#parts.kafka
+    return this.write(records.map((record) => ({ ...record, topic, partition: 0, timestamp: clock.wallMs() })))
+  }
+
+  write(records: readonly Omit<PlacedRecord, 'bytes'>[]): Promise<void> {
+    const { producer } = this.#parts
+    return this.#transaction(() => {
+      for (const record of records) producer.append(record.topic, record.partition, record)
+      return producer.flush()
+    })
+  }
+
+  #metadataOf(topic: string): string {
+    return TOPIC_ID_PREFIX + this.#topicIds.get(topic)
+  }
+
+  #transaction(fill: () => Promise<void>): Promise<void> {
+    const { producer } = this.#parts
+    return this.#oneAtATime.run(async () => {
+      // After a failed transaction, the producer's state may be unknown, and later offsets must not be committed.
+      if (this.#failure !== undefined) throw this.#failure.error
+      try {
+        producer.beginTransaction()
+        await fill().catch(async (error: unknown) => {
+          await unlessFailed(producer.abortTransaction())
+          throw error
+        })
+        await producer.commitTransaction()
+      } catch (error) {
+        this.#failure = { error }
+        throw error
+      }
+    })
+  }
+}

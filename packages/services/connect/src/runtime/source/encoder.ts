@@ -1,0 +1,60 @@
+import { type ConnectRecord, RecordError } from '../../kit/index.ts'
+import { plainJson } from '../../values/index.ts'
+import type { BadRecord, Stage } from '../bad-records.ts'
+import type { OutputTopics, PlacedRecord } from '../output-topics.ts'
+import type { Codec } from '../task-parts.ts'
+
+const KEY_CHARACTERS_SHOWN = 200
+
+export interface EncoderPorts {
+  readonly codec: Codec
+  readonly topics: Pick<OutputTopics, 'get'>
+  readonly onBadRecord: (bad: BadRecord) => Promise<readonly PlacedRecord[]>
+}
+
+/** Applies the transforms and converters. It waits only for a new topic, a new schema or a bad record. */
+export async function encodeRecords(
+  records: readonly ConnectRecord[],
+  nowMs: number,
+  { codec, topics, onBadRecord }: EncoderPorts
+): Promise<PlacedRecord[]> {
+  const placed: PlacedRecord[] = []
+  for (const original of records) {
+    let stage: Stage = 'TRANSFORMATION'
+    try {
+      const record = codec.transform(original)
+      if (record === null) continue
+      stage = 'KAFKA_PRODUCE'
+      let topic = topics.get(record.topic)
+      if (topic instanceof Promise) topic = await topic
+      stage = 'KEY_CONVERTER'
+      let key = codec.key.encode(record.topic, record.keySchema, record.key)
+      if (key instanceof Promise) key = await key
+      stage = 'VALUE_CONVERTER'
+      let value = codec.value.encode(record.topic, record.valueSchema, record.value)
+      if (value instanceof Promise) value = await value
+      stage = 'KAFKA_PRODUCE'
+      const { timestamp = nowMs, headers = noHeaders } = record
+      placed.push(topic.place({ key, value, timestamp, headers }, record.partition))
+    } catch (error) {
+      if (!(error instanceof RecordError)) throw error
+      placed.push(...(await onBadRecord(badRecord(original, stage, error))))
+    }
+  }
+  return placed
+}
+
+const noHeaders: NonNullable<ConnectRecord['headers']> = []
+
+/** The converter may be the cause of the error, so the dead letter has the record as plain JSON. */
+function badRecord(record: ConnectRecord, stage: Stage, error: Error): BadRecord {
+  const key = record.key === null ? null : plainJson(record.keySchema, record.key)
+  return {
+    from: `a record for topic ${record.topic}${key === null ? '' : ` with the key ${key.slice(0, KEY_CHARACTERS_SHOWN)}`}`,
+    key: key === null ? null : Buffer.from(key),
+    value: record.value === null ? null : Buffer.from(plainJson(record.valueSchema, record.value)),
+    headers: record.headers ?? noHeaders,
+    stage,
+    error
+  }
+}

@@ -1,0 +1,77 @@
+import { onAbort } from '@gregor/base'
+import type { Config, Source, TaskContext } from '../../kit/index.ts'
+import { OutputTopics, type PlacedRecord, type TopicCreation } from '../output-topics.ts'
+import type { TaskParts } from '../task-parts.ts'
+import { BatchQueue, QUEUED_BYTES_MAX } from './batch-queue.ts'
+import { encodeRecords } from './encoder.ts'
+import { writeTransactions } from './write-transactions.ts'
+
+const CREATION_PREFIX = 'topic.creation.default.'
+
+/** Runs a source's task. The source is read while the previous transaction is written. */
+export async function runSource(source: Source, parts: TaskParts): Promise<void> {
+  const { kafka, producer, stored } = parts
+  const queue = new BatchQueue(kafka.pause)
+  const failures: unknown[] = []
+  // The batches that were read before a failure are still committed, so that the task restarts at the failure.
+  const fail = (error: unknown): void => {
+    failures.push(error)
+    queue.close()
+  }
+  const forget = onAbort(kafka.stopping, queue.close)
+  const reading = read(source, parts, queue).then(queue.close, fail)
+  // The writer does not wait for the callbacks, which may need a connection that the suspended source is using.
+  let callbacks = Promise.resolve()
+  await writeTransactions(queue, {
+    producer,
+    clock: kafka.clock,
+    stateTopic: kafka.stateTopic,
+    usedTopics: new Set(stored.topics),
+    onCommitted: (committed) => {
+      callbacks = callbacks.then(async () => {
+        for (const callback of committed) await callback()
+      })
+      callbacks.catch(fail)
+    }
+  }).finally(forget)
+  if (failures.length > 0) throw failures[0]
+  await Promise.all([callbacks, reading])
+  if (failures.length > 0) throw failures[0]
+}
+
+async function read(source: Source, parts: TaskParts, queue: BatchQueue): Promise<void> {
+  const { kafka, context, codec, badRecords, stored } = parts
+  const topics = new OutputTopics(kafka, creationOf(context.config))
+  const ports = { codec, topics, onBadRecord: badRecords.handle.bind(badRecords) }
+  // Dead letters wait for the next batch, so that they are committed with the position after them.
+  const letters: PlacedRecord[] = []
+  let letterBytes = 0
+  const takeLetters = (): PlacedRecord[] => {
+    letterBytes = 0
+    return letters.splice(0)
+  }
+  const reject: TaskContext['reject'] = async (input, error) => {
+    if (!('place' in input)) throw error
+    for (const letter of await badRecords.handle({ from: input.place, key: null, value: input.bytes, stage: 'TASK_POLL', error })) {
+      letters.push(letter)
+      letterBytes += letter.bytes
+    }
+    if (letterBytes >= QUEUED_BYTES_MAX) await queue.put({ records: takeLetters(), offsets: [] })
+  }
+  let isFirst = true
+  for await (const { records, offsets, onCommitted } of source.read({ ...context, reject }, stored.offsets)) {
+    if (isFirst) context.report({})
+    isFirst = false
+    topics.forgetOld()
+    const placed = await encodeRecords(records, kafka.clock.wallMs(), ports)
+    await queue.put({ records: letters.length === 0 ? placed : [...takeLetters(), ...placed], offsets, onCommitted })
+    if (queue.isClosed) return
+  }
+}
+
+const creationOf = ({ given }: Config): TopicCreation =>
+  new Map(
+    [...given].flatMap(([key, value]) =>
+      key.startsWith(CREATION_PREFIX) ? [[key.slice(CREATION_PREFIX.length), value.trim()] as const] : []
+    )
+  )

@@ -1,0 +1,26 @@
+import type { Producer } from '@gregor/client'
+import type { TaskContext as JobContext } from '@gregor/jobs'
+import type { Converter } from '../converters/open.ts'
+import type { openTransforms } from '../transforms/open.ts'
+import type { TaskContext } from '../kit/index.ts'
+import type { BadRecords } from './bad-records.ts'
+import type { StoredState } from './stored-offsets.ts'
+
+/** The converters and transforms of a connector. */
+export interface Codec {
+  readonly key: Converter
+  readonly value: Converter
+  readonly transform: ReturnType<typeof openTransforms>
+}
+
+/** What the loop of a source or a sink gets when its task starts. */
+export interface TaskParts {
+  readonly kafka: JobContext
+  readonly context: Omit<TaskContext, 'reject'>
+  readonly codec: Codec
+  readonly badRecords: BadRecords
+  /** This producer has fenced the task's predecessor. */
+  readonly producer: Producer
+  /** All tasks of the connector share this object. */
+  readonly stored: StoredState
+}

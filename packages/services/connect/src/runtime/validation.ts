@@ -1,0 +1,54 @@
+import { asError } from '@gregor/base'
+import type { ClientContext } from '@gregor/client'
+import { configOf, maskText } from '../config/index.ts'
+import type { ConnectorContext, Problem } from '../kit/index.ts'
+import type { ValidationCall } from './calls.ts'
+import { messageOf, type OpenGuard } from './run-connector.ts'
+
+const TIMEOUT_MS = 10_000
+
+export interface ValidationPorts extends Pick<ClientContext, 'clock' | 'pause'> {
+  readonly openGuard: OpenGuard
+}
+
+/** Never rejects. A failure that names no key is reported for the key with the address. */
+export async function validate(call: ValidationCall, ports: ValidationPorts): Promise<Problem[]> {
+  const { plugin } = configOf(call.config)
+  const key = plugin.keys.find(({ name, isAddress }) => isAddress && name in call.config)?.name ?? 'connector.class'
+  const problems = await withTimeout(call, ports, async (context) => (await plugin.load()).validate(context)).catch(
+    (error: unknown) => [{ key, message: asError(error).message }]
+  )
+  return problems.map((problem) => ({ ...problem, message: maskText(problem.message, call.secrets) }))
+}
+
+export const cleanUp = (call: ValidationCall, ports: ValidationPorts): Promise<string> =>
+  withTimeout(call, ports, async (context) => {
+    const program = await configOf(call.config).plugin.load()
+    return (await program.cleanUp?.(context)) ?? 'The connector has left nothing behind.'
+  })
+
+async function withTimeout<Result>(
+  call: ValidationCall,
+  { clock, pause, openGuard }: ValidationPorts,
+  work: (context: ConnectorContext) => Promise<Result>
+): Promise<Result> {
+  const stop = new AbortController()
+  const context: ConnectorContext = {
+    name: call.name,
+    config: configOf(call.config).config,
+    guard: openGuard(call.safety),
+    clock,
+    pause: (delayMs, until = stop.signal) => pause(delayMs, until),
+    stopping: stop.signal
+  }
+  const timeout = pause(TIMEOUT_MS, stop.signal).then(() => {
+    throw new Error(`The other system did not respond within ${TIMEOUT_MS / 1000} s. Check its address and the firewalls in between.`)
+  })
+  try {
+    return await Promise.race([work(context), timeout])
+  } catch (error) {
+    throw new Error(maskText(messageOf(asError(error)), call.secrets), { cause: error })
+  } finally {
+    stop.abort()
+  }
+}
