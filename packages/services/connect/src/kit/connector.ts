@@ -131,6 +131,8 @@ export interface Sink extends Program {
 export interface QueueSinkContext extends TaskContext {
   readonly kafka: ClientContext
   readonly groupId: string
+  /** Removes secrets from the text of a dead letter. */
+  readonly mask: (text: string) => string
   /** Applies the converters and transforms. Returns null for a filtered record, and rejects with a RecordError. */
   readonly decode: (record: ConsumerRecord) => Promise<SinkRecord | null>
 }

@@ -56,18 +56,19 @@ async function runTask(
   const { name, id, taskCount } = job
   const report = statusReporter(kafka)
   const context = { name, id, task, taskCount, config, clock, pause, stopping, directory, report, guard: openGuard(settings.safety) }
+  const mask = (text: string): string => maskText(text, settings.secrets)
   const parts: TaskParts = {
     kafka,
     context,
     producer,
     stored,
     codec: { key: openConverter(config, 'key', call), value: openConverter(config, 'value', call), transform: openTransforms(config) },
-    badRecords: new BadRecords({ ...context, kafka, mask: (text) => maskText(text, settings.secrets) })
+    badRecords: new BadRecords({ ...context, kafka, mask })
   }
   if ('read' in program) return runSource(program, parts)
   if ('open' in program) return new SinkTask(parts).run(program)
   await new SinkCommits(parts).writeState(config.list('topics').map((topic) => topicRecord(topic, true)))
-  return program.consume(queueContext(parts))
+  return program.consume({ ...queueContext(parts), mask })
 }
 
 /** Reads the state once, after every task has fenced its predecessor, which may have had other partitions. */
@@ -81,7 +82,7 @@ function sharedRestore(): (kafka: JobContext) => Promise<StoredState> {
     })
 }
 
-function queueContext({ kafka, context, codec }: TaskParts): QueueSinkContext {
+function queueContext({ kafka, context, codec }: TaskParts): Omit<QueueSinkContext, 'mask'> {
   const reject: TaskContext['reject'] = (_, error) => Promise.reject(error)
   return {
     ...context,

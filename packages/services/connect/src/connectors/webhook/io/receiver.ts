@@ -1,0 +1,91 @@
+import { Agent as HttpAgent, type ClientRequestArgs, type IncomingMessage, request as httpRequest } from 'node:http'
+import { connect as connectTcp, isIP, type Socket } from 'node:net'
+import { checkServerIdentity, connect as connectTls, createSecureContext } from 'node:tls'
+import type { Duplex } from 'node:stream'
+import type { ConnectorContext } from '../../../kit/index.ts'
+import type { WebhookRequest } from '../request.ts'
+import type { WebhookResponse } from '../response.ts'
+
+const TEXT_BYTES_MAX = 300
+/** A connection is closed rather than reused if its response is longer than this. */
+const DISCARDED_BYTES_MAX = 64 << 10
+/** Node's servers close an idle connection after five seconds. */
+const IDLE_MS = 4000
+
+/** Sends requests over reused connections. The guard checks the address of each new connection. */
+export class Receiver {
+  readonly #context: Pick<ConnectorContext, 'config' | 'guard'>
+  readonly #url: URL
+  readonly #timeoutMs: number
+  readonly #agent = new HttpAgent({ keepAlive: true, timeout: IDLE_MS })
+  #secureContext: ReturnType<typeof createSecureContext> | undefined
+
+  constructor(context: Pick<ConnectorContext, 'config' | 'guard'>) {
+    this.#context = context
+    this.#url = new URL(context.config.string('webhook.url'))
+    this.#timeoutMs = context.config.number('webhook.timeout.ms')
+    this.#agent.createConnection = (_: ClientRequestArgs, done?: (error: Error | null, socket: Duplex) => void) => {
+      this.connect().then(
+        (socket) => done!(null, socket),
+        (error: Error) => done!(error, undefined as never)
+      )
+      return undefined
+    }
+  }
+
+  /** Resolves when the connection, including TLS, is established. */
+  async connect(): Promise<Socket> {
+    const { config, guard } = this.#context
+    const isSecure = this.#url.protocol === 'https:'
+    const name = this.#url.hostname.replace(/^\[(.*)\]$/, '$1')
+    const port = Number(this.#url.port || (isSecure ? 443 : 80))
+    const address = { host: await guard.address(name, port), port }
+    const ca = config.optional('webhook.ssl.ca')
+    const socket = isSecure
+      ? connectTls({
+          ...address,
+          ...(isIP(name) === 0 ? { servername: name } : {}),
+          secureContext: (this.#secureContext ??= createSecureContext(ca ? { ca } : {})),
+          checkServerIdentity: (_, certificate) => checkServerIdentity(name, certificate)
+        })
+      : connectTcp(address)
+    socket.setNoDelay(true)
+    const timer = setTimeout(() => socket.destroy(this.#timedOut()), this.#timeoutMs)
+    return new Promise<Socket>((resolve, reject) => {
+      socket.once(isSecure ? 'secureConnect' : 'connect', () => resolve(socket)).on('error', reject)
+    }).finally(() => clearTimeout(timer))
+  }
+
+  readonly post = ({ headers, body }: WebhookRequest): Promise<WebhookResponse> =>
+    new Promise((resolve, reject) => {
+      const { host, pathname, search } = this.#url
+      const options = { agent: this.#agent, method: 'POST', path: pathname + search, headers: { host, ...headers } }
+      const request = httpRequest(options, (response) => {
+        // The status has arrived, so a later failure of the connection does not change the result.
+        request.off('error', reject)
+        readResponse(response, resolve)
+      })
+      const timer = setTimeout(() => request.destroy(this.#timedOut()), this.#timeoutMs)
+      request.on('error', reject).on('error', () => {}).on('close', () => clearTimeout(timer))
+      request.end(body)
+    })
+
+  close(): void {
+    this.#agent.destroy()
+  }
+
+  #timedOut(): Error {
+    return new Error(`${this.#url.host} did not respond within ${this.#timeoutMs} ms (webhook.timeout.ms).`)
+  }
+}
+
+function readResponse(response: IncomingMessage, done: (response: WebhookResponse) => void): void {
+  let text = ''
+  let bytes = 0
+  response.on('data', (chunk: Buffer) => {
+    if (bytes < TEXT_BYTES_MAX) text += chunk.toString('utf8', 0, TEXT_BYTES_MAX - bytes)
+    if ((bytes += chunk.length) > DISCARDED_BYTES_MAX) response.destroy()
+  })
+  response.on('error', () => {})
+  response.on('close', () => done({ status: response.statusCode!, retryAfter: response.headers['retry-after'], text }))
+}

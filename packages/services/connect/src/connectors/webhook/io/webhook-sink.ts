@@ -1,0 +1,51 @@
+import type { Session } from '@gregor/admin'
+import { setUpQueue } from '@gregor/admin/queues'
+import { asError } from '@gregor/base'
+import { ShareConsumer } from '@gregor/client'
+import type { ConnectorContext, Problem, QueueSink, QueueSinkContext } from '../../../kit/index.ts'
+import { Sender } from '../sender.ts'
+import { Worker } from '../worker.ts'
+import { Receiver } from './receiver.ts'
+
+/** Only a restart of the task uses up an attempt. This is the highest limit that brokers allow by default. */
+const DELIVERY_ATTEMPTS = 10_000
+/** After a leader change, a record whose worker is gone waits this long. It is the lowest value allowed by default. */
+const LOCK_MS = 15_000
+
+export const webhookSink: QueueSink = { validate, consume }
+
+/** It sends no request, because the receiver would take it for an event. */
+async function validate(context: ConnectorContext): Promise<Problem[]> {
+  try {
+    const socket = await new Receiver(context).connect()
+    socket.destroy()
+    return []
+  } catch (error) {
+    return [{ key: 'webhook.url', message: `Cannot connect to the receiver: ${asError(error).message}` }]
+  }
+}
+
+async function consume(context: QueueSinkContext): Promise<void> {
+  const { kafka, groupId: group, config } = context
+  const topics = config.list('topics')
+  // Setting up the queue would create a topic whose name is misspelled.
+  for (const topic of topics) await kafka.cluster.topic(topic)
+  await setUpQueue.run(kafka as Session, {
+    topics,
+    group,
+    order: 'key',
+    tries: DELIVERY_ATTEMPTS,
+    lockMs: LOCK_MS,
+    deadLetters: config.optional('errors.deadletterqueue.topic.name') || `dlq.${group}`
+  })
+  const queue = new ShareConsumer(kafka, { group, topics, everyPartition: true, newLeaderWaitMs: () => LOCK_MS })
+  await queue.join()
+  const receiver = new Receiver(context)
+  context.report({})
+  try {
+    await new Worker(context, queue, new Sender(context, receiver.post)).run()
+  } finally {
+    receiver.close()
+    await queue.close()
+  }
+}

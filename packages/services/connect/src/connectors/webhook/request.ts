@@ -1,0 +1,60 @@
+import { createHmac } from 'node:crypto'
+import type { Config, KafkaOffset, SinkRecord } from '../../kit/index.ts'
+import { plainJson } from '../../values/index.ts'
+
+/** Many servers reject a request whose headers exceed 8 KiB, and would do so for ever. */
+const KEY_HEADER_CHARACTERS_MAX = 2048
+
+export interface WebhookRequest {
+  readonly headers: Readonly<Record<string, string>>
+  readonly body: Uint8Array
+}
+
+/** Standard Webhooks forbids dots in an id, because they separate the signed parts. */
+const webhookId = ({ topic, partition, offset }: KafkaOffset): string =>
+  `${topic.replaceAll('.', '%2E')}-${partition}-${offset}`
+
+/** Returns the parts of a record's request that are the same for every attempt. */
+export function requestOf(record: SinkRecord): WebhookRequest {
+  const { type, bytes: body } = contentOf(record.valueSchema, record.value)
+  const headers: Record<string, string> = {
+    'content-type': type,
+    'content-length': String(body.length),
+    'webhook-id': webhookId(record.origin),
+    'kafka-topic': percentEncoded(Buffer.from(record.topic))
+  }
+  const key = record.key === null ? undefined : percentEncoded(contentOf(record.keySchema, record.key).bytes)
+  if (key !== undefined && key.length <= KEY_HEADER_CHARACTERS_MAX) headers['kafka-key'] = key
+  return { headers, body }
+}
+
+function contentOf(schema: SinkRecord['valueSchema'], value: SinkRecord['value']): { type: string; bytes: Uint8Array } {
+  if (typeof value === 'string') return { type: 'text/plain; charset=utf-8', bytes: Buffer.from(value) }
+  if (value instanceof Uint8Array && schema?.name === undefined) return { type: 'application/octet-stream', bytes: value }
+  return { type: 'application/json', bytes: Buffer.from(plainJson(schema, value)) }
+}
+
+const percentEncoded = (bytes: Uint8Array): string =>
+  Buffer.from(bytes)
+    .toString('latin1')
+    .replaceAll(/[^\w.~-]/g, (byte) => `%${byte.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`)
+
+/** Returns a function that adds the login, the time and the signature, which are new for each attempt. */
+export function signer(config: Config): (request: WebhookRequest, nowMs: number) => WebhookRequest {
+  const secret = config.optional('webhook.secret')?.trim()
+  const key = secret ? Buffer.from(secret.replace(/^whsec_/, ''), 'base64') : undefined
+  const authorization = config.optional('webhook.authorization')?.trim()
+  const common = {
+    'user-agent': 'gregor-webhook-sink',
+    ...(authorization ? { [config.string('webhook.authorization.header')]: authorization } : {})
+  }
+  return ({ headers, body }, nowMs) => {
+    const timestamp = String(Math.floor(nowMs / 1000))
+    const signed: Record<string, string> = { ...common, ...headers, 'webhook-timestamp': timestamp }
+    if (key !== undefined) {
+      const hmac = createHmac('sha256', key).update(`${headers['webhook-id']}.${timestamp}.`).update(body)
+      signed['webhook-signature'] = `v1,${hmac.digest('base64')}`
+    }
+    return { headers: signed, body }
+  }
+}

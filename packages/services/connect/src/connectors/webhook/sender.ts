@@ -1,0 +1,80 @@
+import { asError, Semaphore } from '@gregor/base'
+import { Alarm } from '@gregor/client'
+import type { TaskContext } from '../../kit/index.ts'
+import { signer, type WebhookRequest } from './request.ts'
+import { type Result, resultOf, type WebhookResponse } from './response.ts'
+
+const FIRST_BACKOFF_MS = 250
+const BACKOFF_MS_MAX = 10_000
+
+export type Post = (request: WebhookRequest) => Promise<WebhookResponse>
+type SenderContext = Pick<TaskContext, 'config' | 'clock' | 'pause' | 'stopping' | 'report'>
+
+/** Repeats each request until the receiver accepts or refuses it, and reports an outage in the status. */
+export class Sender {
+  readonly #context: SenderContext
+  readonly #post: Post
+  readonly #sign: ReturnType<typeof signer>
+  readonly #slots: Semaphore
+  /** The alarms of the requests that are waiting for their next attempt. */
+  readonly #sleeping = new Set<Alarm>()
+  readonly #failing = new Set<WebhookRequest>()
+  #pausedUntilMs = 0
+
+  constructor(context: SenderContext, post: Post) {
+    this.#context = context
+    this.#post = post
+    this.#sign = signer(context.config)
+    this.#slots = new Semaphore(context.config.number('webhook.max.in.flight'))
+    context.stopping.addEventListener('abort', () => this.#wakeAll())
+  }
+
+  /** Returns undefined if the task stops, or if `isHeld` says that the record may now be with another worker. */
+  async send(request: WebhookRequest, isHeld: () => boolean): Promise<Exclude<Result, { kind: 'failed' }> | undefined> {
+    const { clock, report } = this.#context
+    try {
+      for (let failures = 0; ; failures++) {
+        const result = await this.#slots.run(() => this.#attempt(request, isHeld))
+        if (result?.kind !== 'failed') {
+          // A repeated request has succeeded, so the outage is probably over.
+          if (this.#failing.has(request)) this.#wakeAll()
+          return result
+        }
+        // A single failure is common, for example when the receiver has just closed an idle connection.
+        if (failures > 0 || this.#pausedUntilMs - clock.monotonicMs() > BACKOFF_MS_MAX) {
+          this.#failing.add(request)
+          report({ error: `Webhook ${request.headers['webhook-id']} is not delivered yet, and is retried. ${result.why}` })
+        }
+        await this.#sleep(Math.min(FIRST_BACKOFF_MS * 2 ** failures, BACKOFF_MS_MAX))
+      }
+    } finally {
+      if (this.#failing.delete(request) && this.#failing.size === 0) report({ error: null })
+    }
+  }
+
+  async #attempt(request: WebhookRequest, isHeld: () => boolean): Promise<Result | undefined> {
+    const { clock, pause, stopping } = this.#context
+    while (clock.monotonicMs() < this.#pausedUntilMs && !stopping.aborted) await pause(this.#pausedUntilMs - clock.monotonicMs())
+    if (stopping.aborted || !isHeld()) return undefined
+    try {
+      const result = resultOf(await this.#post(this.#sign(request, clock.wallMs())), clock.wallMs())
+      // Retry-After applies to the receiver, so it also delays the requests for other records.
+      if (result.kind === 'failed') this.#pausedUntilMs = Math.max(this.#pausedUntilMs, clock.monotonicMs() + result.retryAfterMs)
+      return result
+    } catch (error) {
+      return { kind: 'failed', why: `The request failed: ${asError(error).message}`, retryAfterMs: 0 }
+    }
+  }
+
+  async #sleep(delayMs: number): Promise<void> {
+    if (this.#context.stopping.aborted) return
+    const alarm = new Alarm(this.#context.pause)
+    this.#sleeping.add(alarm)
+    await alarm.sleep(delayMs)
+    this.#sleeping.delete(alarm)
+  }
+
+  #wakeAll(): void {
+    for (const alarm of this.#sleeping) alarm.ring()
+  }
+}

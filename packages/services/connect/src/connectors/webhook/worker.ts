@@ -1,0 +1,117 @@
+import { Alarm, type Delivery, recordSize, type ShareConsumer } from '@gregor/client'
+import { type QueueSinkContext, RecordError } from '../../kit/index.ts'
+import { requestOf } from './request.ts'
+import type { Sender } from './sender.ts'
+
+/** The worker holds more records than it sends at once, so that fetches and acknowledgements overlap the requests. */
+const HELD_RECORDS_MAX = 512
+const HELD_BYTES_MAX = 16 << 20
+const TAKE_BYTES_MAX = 1 << 20
+const ROUND_MS = 1000
+
+export type Queue = Pick<ShareConsumer, 'take' | 'acknowledge'>
+
+interface Held {
+  readonly delivery: Delivery
+  /** The lock is certain to last until this time. */
+  lockedUntilMs: number
+  isRenewing?: boolean
+}
+
+/**
+ * Takes records from a share group and sends them. It keeps a record until the receiver has responded for good, so an
+ * outage uses up no delivery attempts. The group withholds the next record with the same key until then.
+ */
+export class Worker {
+  readonly #context: QueueSinkContext
+  readonly #queue: Queue
+  readonly #sender: Sender
+  readonly #held = new Map<Held, Promise<void>>()
+  readonly #alarm: Alarm
+  readonly #failures: unknown[] = []
+  #heldBytes = 0
+  #deadLetters = 0
+
+  constructor(context: QueueSinkContext, queue: Queue, sender: Sender) {
+    this.#context = context
+    this.#queue = queue
+    this.#sender = sender
+    this.#alarm = new Alarm(context.pause)
+  }
+
+  async run(): Promise<void> {
+    const { stopping, clock } = this.#context
+    while (!stopping.aborted && this.#failures.length === 0) {
+      this.#renewLocks()
+      if (!this.#hasSpace()) {
+        this.#alarm.reset()
+        await this.#alarm.sleep(ROUND_MS)
+        continue
+      }
+      const recordsMax = HELD_RECORDS_MAX - this.#held.size
+      const startMs = clock.monotonicMs()
+      for (const delivery of await this.#queue.take({ recordsMax, bytesMax: TAKE_BYTES_MAX, waitMs: ROUND_MS }))
+        this.#start({ delivery, lockedUntilMs: startMs + delivery.lockMs })
+    }
+    if (this.#failures.length > 0) throw this.#failures[0]
+    await Promise.all(this.#held.values())
+  }
+
+  /** Waiting for a quarter of the space avoids a fetch for each record. */
+  #hasSpace(): boolean {
+    return this.#held.size <= 0.75 * HELD_RECORDS_MAX && this.#heldBytes < HELD_BYTES_MAX
+  }
+
+  #start(held: Held): void {
+    const bytes = recordSize(held.delivery)
+    this.#heldBytes += bytes
+    const done = this.#deliver(held)
+      .catch((error: unknown) => void this.#failures.push(error))
+      .finally(() => {
+        this.#held.delete(held)
+        this.#heldBytes -= bytes
+        if (this.#hasSpace() || this.#failures.length > 0) this.#alarm.ring()
+      })
+    this.#held.set(held, done)
+  }
+
+  async #deliver(held: Held): Promise<void> {
+    const { delivery } = held
+    const { decode, clock } = this.#context
+    const record = await decode(delivery).catch((error: unknown) => {
+      if (error instanceof RecordError) return error
+      throw error
+    })
+    if (record instanceof RecordError) return this.#refuse(delivery, record.message)
+    const isHeld = (): boolean => clock.monotonicMs() < held.lockedUntilMs
+    const result = record === null ? ({ kind: 'delivered' } as const) : await this.#sender.send(requestOf(record), isHeld)
+    if (result?.kind === 'refused') return this.#refuse(delivery, result.why)
+    // If the acknowledgement is lost, the group delivers the record again.
+    if (result !== undefined) await this.#queue.acknowledge(delivery.lock, 'accept')
+  }
+
+  async #refuse({ topic, partition, offset, lock }: Delivery, why: string): Promise<void> {
+    const { config, report, mask } = this.#context
+    const description = `Cannot process the record at offset ${offset} of topic ${topic}, partition ${partition}: ${why}`
+    if (config.optional('errors.tolerance') !== 'all')
+      throw new RecordError(`${description} To continue past such records, set errors.tolerance=all.`)
+    const { status } = await this.#queue.acknowledge(lock, 'reject', mask(why))
+    if (status === 'done') report({ deadLetters: ++this.#deadLetters, lastBadRecord: description })
+  }
+
+  #renewLocks(): void {
+    const nowMs = this.#context.clock.monotonicMs()
+    for (const held of this.#held.keys()) {
+      const { lock, lockMs } = held.delivery
+      if (held.isRenewing === true || held.lockedUntilMs < nowMs || held.lockedUntilMs - nowMs > (2 * lockMs) / 3) continue
+      held.isRenewing = true
+      this.#queue.acknowledge(lock, 'renew').then(
+        (outcome) => {
+          held.isRenewing = false
+          if (outcome.status !== 'failed') held.lockedUntilMs = outcome.status === 'done' ? nowMs + outcome.lockMs : -Infinity
+        },
+        (error: unknown) => this.#failures.push(error)
+      )
+    }
+  }
+}
