@@ -35,13 +35,15 @@ await merge({
   // Entry points of worker threads and child processes.
   'batch-worker': compiled('apps/server/dist/io/batch-worker.js'),
   'compaction-worker': compiled('apps/server/dist/io/compaction-worker.js'),
+  'connector-process': compiled('services/connect/dist/io/connector-process.js'),
   'engine-worker': compiled('services/sql/dist/io/engine-worker.js'),
   'follow-process': compiled('services/sql/dist/io/follow-process.js'),
   'query-task': compiled('services/sql/dist/io/query-task.js'),
   'query-process': compiled('services/sql/dist/io/query-process.js'),
   'record-worker': compiled('services/console-api/dist/io/record-worker.js'),
   'schema-worker': compiled('shared/schemas/dist/io/schema-worker.js'),
-  'survey-worker': compiled('apps/server/dist/io/survey-worker.js')
+  'survey-worker': compiled('apps/server/dist/io/survey-worker.js'),
+  'validation-process': compiled('services/connect/dist/io/validation-process.js')
 })
 copyBinaries()
 await bundleConsole(join(staging, 'console'))

@@ -32,5 +32,10 @@ export interface TaskContext<Config = unknown> extends ChildContext {
   readonly report: (report: TaskReport) => void
 }
 
+export interface TaskFailure extends Error {
+  /** Limits the pause before the next start, for a failure that may end without an operator's help. */
+  readonly pauseMsMax?: number
+}
+
 /** Runs until `context.stopping` aborts. If it rejects, the runner shows the message and starts the task again. */
 export type RunTask<Config = unknown> = (context: TaskContext<Config>) => Promise<void>

@@ -19,7 +19,9 @@ export interface BadRecord extends Omit<NewRecord, 'timestamp'> {
 }
 
 export const placeText = (from: BadRecord['from']): string =>
-  typeof from === 'string' ? from : `the record at offset ${from.offset} of topic ${from.topic}, partition ${from.partition}`
+  typeof from === 'string'
+    ? from
+    : `the record at offset ${from.offset} of topic ${from.topic}, partition ${from.partition}`
 
 export interface BadRecordPorts extends Pick<TaskContext, 'name' | 'task' | 'config' | 'report'> {
   readonly kafka: ChildContext
@@ -52,7 +54,9 @@ export class BadRecords {
     const message = mask(bad.error.message).slice(0, MESSAGE_CHARACTERS_MAX)
     const description = `Cannot process ${placeText(bad.from)}: ${message.replace(/\.$/, '')}.`
     if (config.optional('errors.tolerance') !== 'all')
-      throw new RecordError(`${description} To continue past such records, set errors.tolerance=all and errors.deadletterqueue.topic.name.`)
+      throw new RecordError(
+        `${description} To continue past such records, set errors.tolerance=all and errors.deadletterqueue.topic.name.`
+      )
     if (this.#topic === undefined) {
       await kafka.call('connect.logSkipped', mask(description))
       report({ skippedRecords: ++this.#count, lastBadRecord: description })
@@ -80,7 +84,9 @@ export class BadRecords {
   #contextHeaders({ from, stage, error }: BadRecord, message: string): Header[] {
     const { name, task } = this.#ports
     const fields = {
-      ...(typeof from === 'string' ? { place: from } : { topic: from.topic, partition: from.partition, offset: from.offset }),
+      ...(typeof from === 'string'
+        ? { place: from }
+        : { topic: from.topic, partition: from.partition, offset: from.offset }),
       'connector.name': name,
       'task.id': task,
       stage,
@@ -89,7 +95,10 @@ export class BadRecords {
       'exception.message': message,
       'exception.stacktrace': `${error.name}: ${message}`
     }
-    return Object.entries(fields).map(([key, value]) => ({ key: `__connect.errors.${key}`, value: Buffer.from(String(value)) }))
+    return Object.entries(fields).map(([key, value]) => ({
+      key: `__connect.errors.${key}`,
+      value: Buffer.from(String(value))
+    }))
   }
 }
 

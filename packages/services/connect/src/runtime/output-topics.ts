@@ -27,7 +27,8 @@ export interface PlacedRecord extends NewRecord {
 export function sizeOf({ key, value, headers }: NewRecord): number {
   let bytes = RECORD_OVERHEAD_BYTES + (key?.length ?? 0) + (value?.length ?? 0)
   if (headers !== undefined)
-    for (const header of headers) bytes += HEADER_OVERHEAD_BYTES + Buffer.byteLength(header.key) + (header.value?.length ?? 0)
+    for (const header of headers)
+      bytes += HEADER_OVERHEAD_BYTES + Buffer.byteLength(header.key) + (header.value?.length ?? 0)
   return bytes
 }
 
@@ -50,9 +51,13 @@ export class OutputTopic {
     const { key, value, timestamp, headers = [] } = record
     const bytes = sizeOf(record)
     if (bytes > limits.bytesMax)
-      throw new RecordError(`The record needs ${bytes} bytes, but topic ${topic} allows ${limits.bytesMax}. Raise the topic's max.message.bytes.`)
+      throw new RecordError(
+        `The record needs ${bytes} bytes, but topic ${topic} allows ${limits.bytesMax}. Raise the topic's max.message.bytes.`
+      )
     if (key === null && limits.isCompacted)
-      throw new RecordError(`The record has no key, but topic ${topic} is compacted. Set a key, for example with the ValueToKey transform.`)
+      throw new RecordError(
+        `The record has no key, but topic ${topic} is compacted. Set a key, for example with the ValueToKey transform.`
+      )
     if (chosen !== undefined && chosen >= this.#partitions)
       throw new RecordError(`Topic ${topic} has no partition ${chosen}. Add partitions with \`gregor topics alter\`.`)
     const partition = chosen ?? (key === null ? this.#sticky(bytes) : partitionOfKey(key, this.#partitions))
@@ -95,7 +100,9 @@ export class OutputTopics {
   async #open(name: string): Promise<OutputTopic> {
     const context = this.#context
     if (!/^[\w.-]{1,249}$/.test(name) || /^\.\.?$/.test(name))
-      throw new RecordError(`${JSON.stringify(name.slice(0, 300))} is not a valid topic name. A name has 1 to 249 letters, digits, ".", "_" and "-". Rename it with the RegexRouter transform.`)
+      throw new RecordError(
+        `${JSON.stringify(name.slice(0, 300))} is not a valid topic name. A name has 1 to 249 letters, digits, ".", "_" and "-". Rename it with the RegexRouter transform.`
+      )
     const { partitions } = await retry(context, async () => {
       const existing = await unlessCode(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, context.cluster.topic(name))
       if (existing !== undefined) return existing
@@ -120,6 +127,7 @@ export class OutputTopics {
     const request = { topics: [topic], timeoutMs: CREATION_MS, validateOnly: false }
     const { topics } = await this.#context.cluster.request(CreateTopicsApi, request, { extraMs: CREATION_MS })
     const { errorCode, errorMessage } = topics[0]!
-    if (errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS) checked(errorCode, `Topic ${name} cannot be created`, errorMessage)
+    if (errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS)
+      checked(errorCode, `Topic ${name} cannot be created`, errorMessage)
   }
 }

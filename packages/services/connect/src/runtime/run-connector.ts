@@ -3,7 +3,14 @@ import { Producer } from '@gregor/client'
 import type { TaskContext as JobContext, RunTask } from '@gregor/jobs'
 import { configOf, maskText } from '../config/index.ts'
 import { openConverter } from '../converters/open.ts'
-import { DataLossError, type Guard, type QueueSinkContext, RecordError, type SinkRecord, type TaskContext } from '../kit/index.ts'
+import {
+  DataLossError,
+  type Guard,
+  type QueueSinkContext,
+  RecordError,
+  type SinkRecord,
+  type TaskContext
+} from '../kit/index.ts'
 import type { SafetySettings } from '../safety/settings.ts'
 import { openTransforms } from '../transforms/open.ts'
 import { BadRecords } from './bad-records.ts'
@@ -29,7 +36,10 @@ export function connectorTasks(openGuard: OpenGuard): RunTask {
   let settings: Promise<unknown> | undefined
   return async (kafka) => {
     try {
-      await runTask(kafka, (await (settings ??= kafka.call('connect.settings'))) as ChildSettings, { openGuard, restore })
+      await runTask(kafka, (await (settings ??= kafka.call('connect.settings'))) as ChildSettings, {
+        openGuard,
+        restore
+      })
     } catch (cause) {
       if (kafka.stopping.aborted) return
       const error = asError(cause)
@@ -42,7 +52,8 @@ export function connectorTasks(openGuard: OpenGuard): RunTask {
 
 /** Node reports a refused connection to several addresses as an AggregateError without a message. */
 export const messageOf = (error: Error): string =>
-  error.message || (error instanceof AggregateError ? error.errors.map((one) => asError(one).message).join('; ') : error.name)
+  error.message ||
+  (error instanceof AggregateError ? error.errors.map((one) => asError(one).message).join('; ') : error.name)
 
 async function runTask(
   kafka: JobContext,
@@ -55,14 +66,30 @@ async function runTask(
   const [stored, program] = await Promise.all([producer.initTransactions().then(() => restore(kafka)), plugin.load()])
   const { name, id, taskCount } = job
   const report = statusReporter(kafka)
-  const context = { name, id, task, taskCount, config, clock, pause, stopping, directory, report, guard: openGuard(settings.safety) }
+  const context = {
+    name,
+    id,
+    task,
+    taskCount,
+    config,
+    clock,
+    pause,
+    stopping,
+    directory,
+    report,
+    guard: openGuard(settings.safety)
+  }
   const mask = (text: string): string => maskText(text, settings.secrets)
   const parts: TaskParts = {
     kafka,
     context,
     producer,
     stored,
-    codec: { key: openConverter(config, 'key', call), value: openConverter(config, 'value', call), transform: openTransforms(config) },
+    codec: {
+      key: openConverter(config, 'key', call),
+      value: openConverter(config, 'value', call),
+      transform: openTransforms(config)
+    },
     badRecords: new BadRecords({ ...context, kafka, mask })
   }
   if ('read' in program) return runSource(program, parts)
@@ -91,7 +118,10 @@ function queueContext({ kafka, context, codec }: TaskParts): Omit<QueueSinkConte
     groupId: kafka.groupId,
     decode: async (record) => {
       const decoded: SinkRecord[] = []
-      await decodeRecords([new Origin(record, record)], decoded, { codec, onBadRecord: ({ error }) => Promise.reject(error) })
+      await decodeRecords([new Origin(record, record)], decoded, {
+        codec,
+        onBadRecord: ({ error }) => Promise.reject(error)
+      })
       return decoded[0] ?? null
     }
   }

@@ -42,7 +42,9 @@ async function withTimeout<Result>(
     stopping: stop.signal
   }
   const timeout = pause(TIMEOUT_MS, stop.signal).then(() => {
-    throw new Error(`The other system did not respond within ${TIMEOUT_MS / 1000} s. Check its address and the firewalls in between.`)
+    throw new Error(
+      `The other system did not respond within ${TIMEOUT_MS / 1000} s. Check its address and the firewalls in between.`
+    )
   })
   try {
     return await Promise.race([work(context), timeout])

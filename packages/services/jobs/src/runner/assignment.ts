@@ -1,6 +1,7 @@
 import { asError, pause } from '@gregor/base'
 import { combineReports, type LocalStatus, nextPauseMs } from '../core/task-state.ts'
 import type { StoredJob } from '../job.ts'
+import type { TaskFailure } from '../task.ts'
 import { JobProcess } from './job-process.ts'
 import type { RunnerPorts } from './ports.ts'
 
@@ -91,7 +92,8 @@ export class Assignment {
         if (this.#stop.signal.aborted) return
         this.#restarts++
         this.#error = asError(error).message.slice(0, ERROR_CHARACTERS_MAX)
-        pauseMs = nextPauseMs(pauseMs, clock.monotonicMs() - startMs)
+        const { pauseMsMax = Infinity } = error as TaskFailure
+        pauseMs = Math.min(nextPauseMs(pauseMs, clock.monotonicMs() - startMs), pauseMsMax)
         logger.warn({ job: this.job.name, pauseMs }, `a job failed and will be started again: ${this.#error}`)
         await pause(scheduler, pauseMs, this.#stop.signal)
       }

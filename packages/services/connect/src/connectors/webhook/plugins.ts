@@ -3,15 +3,72 @@ import type { Config, ConfigKey, Plugin, Problem } from '../../kit/index.ts'
 const group = 'Webhook'
 
 const keys: readonly ConfigKey[] = [
-  { name: 'webhook.url', type: 'STRING', group, isRequired: true, isAddress: true, doc: 'The HTTP or HTTPS URL that gets one POST request for each record.' },
-  { name: 'webhook.secret', type: 'PASSWORD', group, doc: 'The key that signs requests as Standard Webhooks specifies: `whsec_`, followed by at least 24 bytes in Base64. Without it, requests are not signed.' },
-  { name: 'webhook.authorization', type: 'PASSWORD', group, doc: 'The value of the authorization header, such as `Bearer TOKEN`.' },
-  { name: 'webhook.authorization.header', type: 'STRING', group, default: 'Authorization', doc: 'The name of the authorization header, such as `X-API-Key`.' },
-  { name: 'webhook.ssl.ca', type: 'STRING', group, isAddress: true, doc: "The certificates in PEM format that the receiver's certificate is checked against. By default, the public authorities are trusted." },
-  { name: 'webhook.max.in.flight', type: 'INT', group, default: '64', min: 1, max: 256, doc: 'The maximum number of concurrent requests.' },
-  { name: 'webhook.timeout.ms', type: 'INT', group, default: '30000', min: 100, max: 600_000, doc: 'How long to wait for a response before the request is repeated.' },
-  { name: 'errors.tolerance', type: 'STRING', group: 'Error handling', default: 'all', choices: ['none', 'all'], doc: 'Whether a bad record stops the task (`none`) or goes to the dead letter topic (`all`). A receiver that is down is always retried.' },
-  { name: 'errors.deadletterqueue.topic.name', type: 'STRING', group: 'Error handling', doc: 'The topic for bad records, which is created if necessary. Its name must start with `dlq.`. The default is `dlq.connect-NAME`.' }
+  {
+    name: 'webhook.url',
+    type: 'STRING',
+    group,
+    isRequired: true,
+    isAddress: true,
+    doc: 'The HTTP or HTTPS URL that gets one POST request for each record.'
+  },
+  {
+    name: 'webhook.secret',
+    type: 'PASSWORD',
+    group,
+    doc: 'The key that signs requests as Standard Webhooks specifies: `whsec_`, followed by at least 24 bytes in Base64. Without it, requests are not signed.'
+  },
+  {
+    name: 'webhook.authorization',
+    type: 'PASSWORD',
+    group,
+    doc: 'The value of the authorization header, such as `Bearer TOKEN`.'
+  },
+  {
+    name: 'webhook.authorization.header',
+    type: 'STRING',
+    group,
+    default: 'Authorization',
+    doc: 'The name of the authorization header, such as `X-API-Key`.'
+  },
+  {
+    name: 'webhook.ssl.ca',
+    type: 'STRING',
+    group,
+    isAddress: true,
+    doc: "The certificates in PEM format that the receiver's certificate is checked against. By default, the public authorities are trusted."
+  },
+  {
+    name: 'webhook.max.in.flight',
+    type: 'INT',
+    group,
+    default: '64',
+    min: 1,
+    max: 256,
+    doc: 'The maximum number of concurrent requests.'
+  },
+  {
+    name: 'webhook.timeout.ms',
+    type: 'INT',
+    group,
+    default: '30000',
+    min: 100,
+    max: 600_000,
+    doc: 'How long to wait for a response before the request is repeated.'
+  },
+  {
+    name: 'errors.tolerance',
+    type: 'STRING',
+    group: 'Error handling',
+    default: 'all',
+    choices: ['none', 'all'],
+    doc: 'Whether a bad record stops the task (`none`) or goes to the dead letter topic (`all`). A receiver that is down is always retried.'
+  },
+  {
+    name: 'errors.deadletterqueue.topic.name',
+    type: 'STRING',
+    group: 'Error handling',
+    doc: 'The topic for bad records, which is created if necessary. Its name must start with `dlq.`. The default is `dlq.connect-NAME`.'
+  }
 ]
 
 /** The keys that other sinks have, with the reason why they do not apply. */
@@ -19,10 +76,11 @@ const unsupported: Readonly<Record<string, string>> = {
   'topics.regex': 'A share group reads a fixed list of topics. Set topics instead.',
   'consumer.override.auto.offset.reset': "Set share.auto.offset.reset for the connector's group instead.",
   'errors.deadletterqueue.topic.replication.factor': 'Create the dead letter topic yourself instead.',
-  'errors.deadletterqueue.context.headers.enable': "Its dead letters always have the share group's `__dlq.errors.*` headers."
+  'errors.deadletterqueue.context.headers.enable':
+    "Its dead letters always have the share group's `__dlq.errors.*` headers."
 }
 
-export const plugins: readonly Plugin[] = [
+export const webhookPlugins: readonly Plugin[] = [
   {
     name: 'webhook-sink',
     type: 'sink',
@@ -37,10 +95,26 @@ export const plugins: readonly Plugin[] = [
 function check(config: Config): Problem[] {
   const messages: Record<string, string | undefined> = {
     'webhook.url': urlProblem(config.optional('webhook.url')),
-    'webhook.secret': unlessMatched(config.optional('webhook.secret')?.trim(), /^(?:whsec_)?[A-Za-z0-9+/]{32,}={0,2}$/, 'The secret must be whsec_, followed by at least 24 bytes in Base64. Create the bytes with: openssl rand -base64 32'),
-    'webhook.authorization': unlessMatched(config.optional('webhook.authorization')?.trim(), /^[ -~]+$/, 'The value must be one line of ASCII text.'),
-    'webhook.authorization.header': unlessMatched(config.optional('webhook.authorization.header'), /^(?!(?:host|connection|transfer-encoding)$|content-|webhook-|kafka-)[\w-]+$/i, 'Use the name of an HTTP header that the connector does not set itself.'),
-    'webhook.ssl.ca': unlessMatched(config.optional('webhook.ssl.ca'), /-----BEGIN CERTIFICATE-----/, 'Enter the content of a PEM file, not its path.')
+    'webhook.secret': unlessMatched(
+      config.optional('webhook.secret')?.trim(),
+      /^(?:whsec_)?[A-Za-z0-9+/]{32,}={0,2}$/,
+      'The secret must be whsec_, followed by at least 24 bytes in Base64. Create the bytes with: openssl rand -base64 32'
+    ),
+    'webhook.authorization': unlessMatched(
+      config.optional('webhook.authorization')?.trim(),
+      /^[ -~]+$/,
+      'The value must be one line of ASCII text.'
+    ),
+    'webhook.authorization.header': unlessMatched(
+      config.optional('webhook.authorization.header'),
+      /^(?!(?:host|connection|transfer-encoding)$|content-|webhook-|kafka-)[\w-]+$/i,
+      'Use the name of an HTTP header that the connector does not set itself.'
+    ),
+    'webhook.ssl.ca': unlessMatched(
+      config.optional('webhook.ssl.ca'),
+      /-----BEGIN CERTIFICATE-----/,
+      'Enter the content of a PEM file, not its path.'
+    )
   }
   for (const [key, reason] of Object.entries(unsupported))
     if (config.given.has(key)) messages[key] = `webhook-sink does not support ${key}. ${reason}`

@@ -30,7 +30,8 @@ export function requestOf(record: SinkRecord): WebhookRequest {
 
 function contentOf(schema: SinkRecord['valueSchema'], value: SinkRecord['value']): { type: string; bytes: Uint8Array } {
   if (typeof value === 'string') return { type: 'text/plain; charset=utf-8', bytes: Buffer.from(value) }
-  if (value instanceof Uint8Array && schema?.name === undefined) return { type: 'application/octet-stream', bytes: value }
+  if (value instanceof Uint8Array && schema?.name === undefined)
+    return { type: 'application/octet-stream', bytes: value }
   return { type: 'application/json', bytes: Buffer.from(plainJson(schema, value)) }
 }
 

@@ -8,9 +8,9 @@ const FIRST_BACKOFF_MS = 250
 const BACKOFF_MS_MAX = 10_000
 
 export type Post = (request: WebhookRequest) => Promise<WebhookResponse>
-type SenderContext = Pick<TaskContext, 'config' | 'clock' | 'pause' | 'stopping' | 'report'>
+type SenderContext = Pick<TaskContext, 'config' | 'clock' | 'pause' | 'stopping'>
 
-/** Repeats each request until the receiver accepts or refuses it, and reports an outage in the status. */
+/** Repeats each request until the receiver accepts or refuses it. */
 export class Sender {
   readonly #context: SenderContext
   readonly #post: Post
@@ -18,7 +18,7 @@ export class Sender {
   readonly #slots: Semaphore
   /** The alarms of the requests that are waiting for their next attempt. */
   readonly #sleeping = new Set<Alarm>()
-  readonly #failing = new Set<WebhookRequest>()
+  readonly #failing = new Map<WebhookRequest, string>()
   #pausedUntilMs = 0
 
   constructor(context: SenderContext, post: Post) {
@@ -29,9 +29,14 @@ export class Sender {
     context.stopping.addEventListener('abort', () => this.#wakeAll())
   }
 
+  /** Why the request that has been failing the longest is not delivered. */
+  get problem(): string | undefined {
+    return this.#failing.values().next().value
+  }
+
   /** Returns undefined if the task stops, or if `isHeld` says that the record may now be with another worker. */
   async send(request: WebhookRequest, isHeld: () => boolean): Promise<Exclude<Result, { kind: 'failed' }> | undefined> {
-    const { clock, report } = this.#context
+    const { clock } = this.#context
     try {
       for (let failures = 0; ; failures++) {
         const result = await this.#slots.run(() => this.#attempt(request, isHeld))
@@ -42,24 +47,28 @@ export class Sender {
         }
         // A single failure is common, for example when the receiver has just closed an idle connection.
         if (failures > 0 || this.#pausedUntilMs - clock.monotonicMs() > BACKOFF_MS_MAX) {
-          this.#failing.add(request)
-          report({ error: `Webhook ${request.headers['webhook-id']} is not delivered yet, and is retried. ${result.why}` })
+          this.#failing.set(
+            request,
+            `Webhook ${request.headers['webhook-id']} is not delivered yet, and is retried. ${result.why}`
+          )
         }
         await this.#sleep(Math.min(FIRST_BACKOFF_MS * 2 ** failures, BACKOFF_MS_MAX))
       }
     } finally {
-      if (this.#failing.delete(request) && this.#failing.size === 0) report({ error: null })
+      this.#failing.delete(request)
     }
   }
 
   async #attempt(request: WebhookRequest, isHeld: () => boolean): Promise<Result | undefined> {
     const { clock, pause, stopping } = this.#context
-    while (clock.monotonicMs() < this.#pausedUntilMs && !stopping.aborted) await pause(this.#pausedUntilMs - clock.monotonicMs())
+    while (clock.monotonicMs() < this.#pausedUntilMs && !stopping.aborted)
+      await pause(this.#pausedUntilMs - clock.monotonicMs())
     if (stopping.aborted || !isHeld()) return undefined
     try {
       const result = resultOf(await this.#post(this.#sign(request, clock.wallMs())), clock.wallMs())
       // Retry-After applies to the receiver, so it also delays the requests for other records.
-      if (result.kind === 'failed') this.#pausedUntilMs = Math.max(this.#pausedUntilMs, clock.monotonicMs() + result.retryAfterMs)
+      if (result.kind === 'failed')
+        this.#pausedUntilMs = Math.max(this.#pausedUntilMs, clock.monotonicMs() + result.retryAfterMs)
       return result
     } catch (error) {
       return { kind: 'failed', why: `The request failed: ${asError(error).message}`, retryAfterMs: 0 }

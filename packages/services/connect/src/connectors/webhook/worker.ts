@@ -8,8 +8,10 @@ const HELD_RECORDS_MAX = 512
 const HELD_BYTES_MAX = 16 << 20
 const TAKE_BYTES_MAX = 1 << 20
 const ROUND_MS = 1000
+/** A shorter outage of the share group, such as an election, does not count as a failure. */
+const OBSTACLE_MS = 5000
 
-export type Queue = Pick<ShareConsumer, 'take' | 'acknowledge'>
+export type Queue = Pick<ShareConsumer, 'take' | 'acknowledge' | 'obstacle'>
 
 interface Held {
   readonly delivery: Delivery
@@ -31,6 +33,8 @@ export class Worker {
   readonly #failures: unknown[] = []
   #heldBytes = 0
   #deadLetters = 0
+  #obstacleSinceMs: number | undefined
+  #problem: string | null | undefined
 
   constructor(context: QueueSinkContext, queue: Queue, sender: Sender) {
     this.#context = context
@@ -43,6 +47,7 @@ export class Worker {
     const { stopping, clock } = this.#context
     while (!stopping.aborted && this.#failures.length === 0) {
       this.#renewLocks()
+      this.#reportProblem()
       if (!this.#hasSpace()) {
         this.#alarm.reset()
         await this.#alarm.sleep(ROUND_MS)
@@ -55,6 +60,16 @@ export class Worker {
     }
     if (this.#failures.length > 0) throw this.#failures[0]
     await Promise.all(this.#held.values())
+  }
+
+  #reportProblem(): void {
+    const { clock, report } = this.#context
+    const { obstacle } = this.#queue
+    const nowMs = clock.monotonicMs()
+    this.#obstacleSinceMs = obstacle === undefined ? undefined : (this.#obstacleSinceMs ?? nowMs)
+    const isBlocked = nowMs - (this.#obstacleSinceMs ?? nowMs) > OBSTACLE_MS
+    const problem = this.#sender.problem ?? (isBlocked ? `The connector cannot fetch records: ${obstacle}.` : null)
+    if (problem !== this.#problem) report({ error: (this.#problem = problem) })
   }
 
   /** Waiting for a quarter of the space avoids a fetch for each record. */
@@ -84,7 +99,8 @@ export class Worker {
     })
     if (record instanceof RecordError) return this.#refuse(delivery, record.message)
     const isHeld = (): boolean => clock.monotonicMs() < held.lockedUntilMs
-    const result = record === null ? ({ kind: 'delivered' } as const) : await this.#sender.send(requestOf(record), isHeld)
+    const result =
+      record === null ? ({ kind: 'delivered' } as const) : await this.#sender.send(requestOf(record), isHeld)
     if (result?.kind === 'refused') return this.#refuse(delivery, result.why)
     // If the acknowledgement is lost, the group delivers the record again.
     if (result !== undefined) await this.#queue.acknowledge(delivery.lock, 'accept')
@@ -103,12 +119,14 @@ export class Worker {
     const nowMs = this.#context.clock.monotonicMs()
     for (const held of this.#held.keys()) {
       const { lock, lockMs } = held.delivery
-      if (held.isRenewing === true || held.lockedUntilMs < nowMs || held.lockedUntilMs - nowMs > (2 * lockMs) / 3) continue
+      if (held.isRenewing === true || held.lockedUntilMs < nowMs || held.lockedUntilMs - nowMs > (2 * lockMs) / 3)
+        continue
       held.isRenewing = true
       this.#queue.acknowledge(lock, 'renew').then(
         (outcome) => {
           held.isRenewing = false
-          if (outcome.status !== 'failed') held.lockedUntilMs = outcome.status === 'done' ? nowMs + outcome.lockMs : -Infinity
+          if (outcome.status !== 'failed')
+            held.lockedUntilMs = outcome.status === 'done' ? nowMs + outcome.lockMs : -Infinity
         },
         (error: unknown) => this.#failures.push(error)
       )

@@ -37,7 +37,10 @@ export function* rawBatches(fetches: readonly Fetched[]): Generator<RawBatch> {
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error
       const where = `before offset ${nextOffset} of topic ${place.topic}, partition ${place.partition}`
-      throw new Error(`A batch ${where} cannot be decoded: ${error.message}. To skip it, stop the connector and alter its offsets.`, { cause: error })
+      throw new Error(
+        `A batch ${where} cannot be decoded: ${error.message}. To skip it, stop the connector and alter its offsets.`,
+        { cause: error }
+      )
     }
     ends.push({ ...place, offset: nextOffset })
   }

@@ -36,12 +36,16 @@ export class InputTopics {
 
   /** Returns this task's new partitions. Throws if a topic was deleted, because its positions no longer apply. */
   update(metadata: readonly Topic[]): AssignedPartition[] {
-    const topics = metadata.filter(({ name, errorCode }) => errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && this.#selects(name!))
+    const topics = metadata.filter(
+      ({ name, errorCode }) => errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && this.#selects(name!)
+    )
     for (const { name, errorCode } of topics) checked(errorCode, `Topic ${name} cannot be read`)
     const current = new Map(topics.map(({ name, topicId }) => [name!, topicId]))
     for (const [name, topicId] of this.#topicIds)
       if (current.get(name) !== topicId)
-        throw new Error(`Topic ${name} was deleted, with any records that the connector had not written yet. The connector starts again, and reads a new topic of that name from its beginning.`)
+        throw new Error(
+          `Topic ${name} was deleted, with any records that the connector had not written yet. The connector starts again, and reads a new topic of that name from its beginning.`
+        )
     return topics.flatMap(({ name, topicId, partitions }) => {
       this.#topicIds.set(name!, topicId)
       const all = partitions.map((_, partition) => ({ topic: name!, partition, topicId }))

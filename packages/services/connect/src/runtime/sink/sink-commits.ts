@@ -36,7 +36,9 @@ export class SinkCommits {
       return found.offsets
     })
     return offsets
-      .filter(({ topic, metadata = '' }) => !metadata.startsWith(TOPIC_ID_PREFIX) || metadata === this.#metadataOf(topic))
+      .filter(
+        ({ topic, metadata = '' }) => !metadata.startsWith(TOPIC_ID_PREFIX) || metadata === this.#metadataOf(topic)
+      )
       .map(({ topic, partition, offset }) => ({ topic, partition, offset }))
   }
 

@@ -1,5 +1,13 @@
 import { Consumer, type FetchPosition, logPlace, offsetsAt, retry, without } from '@gregor/client'
-import { type AssignedPartition, DataLossError, type Sink, type SinkBatch, type SinkContext, type SinkRecord, type SinkWriter } from '../../kit/index.ts'
+import {
+  type AssignedPartition,
+  DataLossError,
+  type Sink,
+  type SinkBatch,
+  type SinkContext,
+  type SinkRecord,
+  type SinkWriter
+} from '../../kit/index.ts'
 import type { BadRecord } from '../bad-records.ts'
 import type { PlacedRecord } from '../output-topics.ts'
 import { sinkStateRecord, topicRecord } from '../stored-offsets.ts'
@@ -69,11 +77,16 @@ export class SinkTask {
   async #discover(writer: SinkWriter): Promise<void> {
     const { kafka, context } = this.#parts
     const isFirst = this.#discoveredAtMs === -Infinity
-    const added = await retry(kafka, async () => this.#inputs.update((await kafka.cluster.metadata(this.#inputs.names)).topics))
+    const added = await retry(kafka, async () =>
+      this.#inputs.update((await kafka.cluster.metadata(this.#inputs.names)).topics)
+    )
     if (added.length > 0) await this.#assign(added, writer, isFirst)
     this.#discoveredAtMs = kafka.clock.monotonicMs()
     const { missing } = this.#inputs
-    context.report({ partitions: this.#consumer.positions.length, missingTopics: missing.length > 0 ? missing.join() : null })
+    context.report({
+      partitions: this.#consumer.positions.length,
+      missingTopics: missing.length > 0 ? missing.join() : null
+    })
   }
 
   async #assign(partitions: readonly AssignedPartition[], writer: SinkWriter, isFirst: boolean): Promise<void> {
@@ -84,7 +97,9 @@ export class SinkTask {
     // A partition that appears while the task runs has only new records.
     const isLatest = isFirst && context.config.optional('consumer.override.auto.offset.reset') === 'latest'
     const fresh = await retry(kafka, () =>
-      offsetsAt(kafka.cluster, without(partitions, known), isLatest ? logPlace.latest : logPlace.earliest, { readCommitted: true })
+      offsetsAt(kafka.cluster, without(partitions, known), isLatest ? logPlace.latest : logPlace.earliest, {
+        readCommitted: true
+      })
     )
     this.#consumer.assign([...known, ...fresh])
     // Committing the first positions shows the lag, and reveals records that retention deletes before the first write.
@@ -134,11 +149,16 @@ export class SinkTask {
   }
 }
 
-function lostRecords({ topic, partition, offset }: FetchPosition, log: { readonly start: number; readonly end: number }): Error {
+function lostRecords(
+  { topic, partition, offset }: FetchPosition,
+  log: { readonly start: number; readonly end: number }
+): Error {
   const place = `topic ${topic}, partition ${partition}`
   const [what, next] =
     offset < log.start
       ? [`Offsets ${offset} to ${log.start - 1} of ${place} were deleted before the connector wrote them`, log.start]
       : [`The connector is at offset ${offset} of ${place}, but that partition ends at ${log.end}`, log.end]
-  return new DataLossError(`${what}. To continue, stop the connector, alter its offset for that partition to ${next}, and resume it.`)
+  return new DataLossError(
+    `${what}. To continue, stop the connector, alter its offset for that partition to ${next}, and resume it.`
+  )
 }

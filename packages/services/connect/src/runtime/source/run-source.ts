@@ -1,12 +1,11 @@
 import { onAbort } from '@gregor/base'
+import { TOPIC_CREATION_PREFIX } from '../../config/common-keys.ts'
 import type { Config, Source, TaskContext } from '../../kit/index.ts'
 import { OutputTopics, type PlacedRecord, type TopicCreation } from '../output-topics.ts'
 import type { TaskParts } from '../task-parts.ts'
 import { BatchQueue, QUEUED_BYTES_MAX } from './batch-queue.ts'
 import { encodeRecords } from './encoder.ts'
 import { writeTransactions } from './write-transactions.ts'
-
-const CREATION_PREFIX = 'topic.creation.default.'
 
 /** Runs a source's task. The source is read while the previous transaction is written. */
 export async function runSource(source: Source, parts: TaskParts): Promise<void> {
@@ -52,7 +51,13 @@ async function read(source: Source, parts: TaskParts, queue: BatchQueue): Promis
   }
   const reject: TaskContext['reject'] = async (input, error) => {
     if (!('place' in input)) throw error
-    for (const letter of await badRecords.handle({ from: input.place, key: null, value: input.bytes, stage: 'TASK_POLL', error })) {
+    for (const letter of await badRecords.handle({
+      from: input.place,
+      key: null,
+      value: input.bytes,
+      stage: 'TASK_POLL',
+      error
+    })) {
       letters.push(letter)
       letterBytes += letter.bytes
     }
@@ -72,6 +77,6 @@ async function read(source: Source, parts: TaskParts, queue: BatchQueue): Promis
 const creationOf = ({ given }: Config): TopicCreation =>
   new Map(
     [...given].flatMap(([key, value]) =>
-      key.startsWith(CREATION_PREFIX) ? [[key.slice(CREATION_PREFIX.length), value.trim()] as const] : []
+      key.startsWith(TOPIC_CREATION_PREFIX) ? [[key.slice(TOPIC_CREATION_PREFIX.length), value.trim()] as const] : []
     )
   )

@@ -11,7 +11,10 @@ const QUIET_MS = 5
 const TRANSACTION_BYTES_MAX = 8 << 20
 
 export interface TransactionPorts {
-  readonly producer: Pick<Producer, 'beginTransaction' | 'append' | 'ready' | 'flush' | 'commitTransaction' | 'abortTransaction'>
+  readonly producer: Pick<
+    Producer,
+    'beginTransaction' | 'append' | 'ready' | 'flush' | 'commitTransaction' | 'abortTransaction'
+  >
   readonly clock: Clock
   readonly stateTopic: string
   /** The topics that the state topic already lists. */

@@ -66,7 +66,10 @@ export class Receiver {
         readResponse(response, resolve)
       })
       const timer = setTimeout(() => request.destroy(this.#timedOut()), this.#timeoutMs)
-      request.on('error', reject).on('error', () => {}).on('close', () => clearTimeout(timer))
+      request
+        .on('error', reject)
+        .on('error', () => {})
+        .on('close', () => clearTimeout(timer))
       request.end(body)
     })
 

@@ -41,7 +41,6 @@ async function consume(context: QueueSinkContext): Promise<void> {
   const queue = new ShareConsumer(kafka, { group, topics, everyPartition: true, newLeaderWaitMs: () => LOCK_MS })
   await queue.join()
   const receiver = new Receiver(context)
-  context.report({})
   try {
     await new Worker(context, queue, new Sender(context, receiver.post)).run()
   } finally {
