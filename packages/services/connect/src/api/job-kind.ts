@@ -2,6 +2,7 @@ import type { JobKind, JobRun } from '@gregor/jobs'
 import { checkConfig, type ConnectorJob, maskText } from '../config/index.ts'
 import { registryHandlers } from '../converters/registry-handlers.ts'
 import { entryFile } from '../io/entry-files.ts'
+import { runtimeHandlers } from '../runtime/broker-handlers.ts'
 import type { ChildSettings } from '../runtime/calls.ts'
 import { childSettings, resolveOn } from './child-settings.ts'
 
@@ -9,6 +10,7 @@ export const connectorJobKind: JobKind = {
   entry: entryFile('connector-process'),
   handlers: (run) => ({
     ...registryHandlers(run.node, run.owner),
+    ...runtimeHandlers(run.node, run.owner, run.job),
     'connect.settings': () => settingsOf(run)
   })
 }

@@ -87,6 +87,7 @@ export const webhookPlugins: readonly Plugin[] = [
     doc: 'Sends each record as a signed HTTP request, at least once and in order for its key.',
     keys,
     isSingleTask: true,
+    isQueue: true,
     check,
     load: async () => (await import('./io/webhook-sink.ts')).webhookSink
   }
