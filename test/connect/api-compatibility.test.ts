@@ -1,0 +1,160 @@
+import { mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type { ConnectorStatus, Validation } from '@gregor/admin/connect'
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { http } from '../support/http.ts'
+import { freePorts } from '../support/ports.ts'
+import { run } from '../support/run.ts'
+import { repository } from '../support/sources.ts'
+import { until } from '../support/until.ts'
+import { type KafkaConnect, startKafkaConnect } from './support/kafka-connect.ts'
+
+let directory: string
+let cluster: TestCluster
+let kafkaConnect: KafkaConnect | undefined
+let gregorUrl: string
+
+beforeAll(async () => {
+  directory = await mkdtemp(join(tmpdir(), 'gregor-connect-api-'))
+  const [port] = await freePorts(1)
+  gregorUrl = `http://127.0.0.1:${port}`
+  cluster = await startTestCluster({ brokers: 1, settings: { 'connect.port': String(port), 'connect.file.roots': directory } })
+  kafkaConnect = await startKafkaConnect(cluster.bootstrap, { settings: { 'offset.flush.interval.ms': '200' } })
+})
+
+afterAll(async () => {
+  await kafkaConnect?.dispose()
+  await cluster.dispose()
+  await rm(directory, { recursive: true, force: true })
+})
+
+/** These fields differ between any two installations, or are Gregor's additions. */
+const ownFields = new Set(['version', 'commit', 'worker_id', 'message'])
+
+function comparable(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(comparable)
+  if (typeof value !== 'object' || value === null) return value
+  const fields = Object.entries(value).filter(([name]) => name !== 'gregor')
+  return Object.fromEntries(fields.map(([name, field]) => [name, ownFields.has(name) ? typeof field : comparable(field)]))
+}
+
+const fieldsOf = (value: object): string[] => Object.keys(comparable(value) as object).sort()
+
+/** Makes the requests of a connector's whole life, and returns the responses. Each side has its own topic and files. */
+async function transcript(url: string, side: string): Promise<unknown[]> {
+  const seen: unknown[] = []
+  const send = async (line: string, body?: unknown) => {
+    const [method, path] = line.replaceAll('SIDE', side).split(' ') as [string, string]
+    const json: unknown = body === undefined ? undefined : JSON.parse(JSON.stringify(body).replaceAll('SIDE', side))
+    const reply = await http(url + path, { method, json })
+    return { ...reply, json: reply.json && (JSON.parse(reply.text.replaceAll(side, 'SIDE')) as unknown) }
+  }
+  const see = async (line: string, body?: unknown, view: (json: never) => unknown = comparable): Promise<void> => {
+    const { status, json, headers } = await send(line, body)
+    seen.push({ line, status, body: view(json as never), hasLocation: 'location' in headers })
+  }
+  const waitFor = (line: string, pattern: RegExp) =>
+    until(`${side}: ${line} matches ${pattern}`, async () => pattern.test((await send(line)).text), 60_000)
+  const reach = (name: string, state: string, tasks = 1) =>
+    until(`${side}: ${name} is ${state}`, async () => {
+      const status = (await send(`GET /connectors/${name}/status`)).json as Partial<ConnectorStatus>
+      return status.tasks?.length === tasks && [status.connector!, ...status.tasks].every((one) => one.state === state)
+    }, 60_000)
+  const withoutTasks = (info: object): unknown => comparable({ ...info, tasks: undefined })
+
+  await writeFile(join(directory, `${side}.in`), 'one\ntwo\n')
+  const source = { 'connector.class': 'FileStreamSource', 'tasks.max': 1, file: join(directory, 'SIDE.in'), topic: 'SIDE' }
+  const sink = { 'connector.class': 'FileStreamSink', file: join(directory, 'SIDE.out'), topics: 'SIDE' }
+  await see('GET /')
+  await see('GET /connectors')
+  for (const path of ['', '/config', '/status', '/tasks', '/topics', '/offsets', '/tasks/0/status']) await see(`GET /connectors/none${path}`)
+  for (const action of ['pause', 'resume', 'stop', 'topics/reset']) await see(`PUT /connectors/none/${action}`)
+  await see('POST /connectors/none/restart')
+  await see('PATCH /connectors/none/config', { topic: 'a' })
+  await see('DELETE /connectors/none')
+  await see('POST /connectors', { name: 'a', config: {} })
+  await see('POST /connectors', { name: 'a', config: { 'connector.class': 'NoSuchConnector' } })
+  await see('POST /connectors', { name: 'a', config: { ...source, name: 'b' } })
+  await see('POST /connectors', { name: 'a', config: source, initial_state: 'asleep' })
+  await see('POST /connectors', { name: 'a', config: { ...source, 'tasks.max': 'x' } }, (error) => error)
+
+  await see('GET /connector-plugins', undefined, (all: object[]) => fieldsOf(all[0]!))
+  await see('GET /connector-plugins/FileStreamSource/config', undefined, (all: object[]) => fieldsOf(all[0]!))
+  await see('GET /connector-plugins/NoSuchConnector/config')
+  const errorsOf = ({ configs, ...rest }: Validation): unknown => [
+    [rest, configs[0]!.definition!, configs[0]!.value].map(fieldsOf),
+    [rest.name, rest.error_count],
+    configs.flatMap(({ value }) => value.errors)
+  ]
+  await see('PUT /connector-plugins/FileStreamSink/config/validate', { ...sink, name: 'a', topics: '' }, errorsOf)
+  await see('PUT /connector-plugins/FileStreamSink/config/validate', source)
+
+  await see('POST /connectors', { name: 'SIDE-in', config: source }, withoutTasks)
+  await reach('SIDE-in', 'RUNNING')
+  await see('POST /connectors', { name: 'SIDE-in', config: source }, (error) => error)
+  await waitFor('GET /connectors/SIDE-in/offsets', /"position":8/)
+  for (const path of ['', '/config', '/status', '/topics', '/offsets', '/tasks/0/status', '/tasks/1/status']) await see(`GET /connectors/SIDE-in${path}`)
+  await see('GET /connectors/SIDE-in/tasks', undefined, (tasks: { id: object }[]) => tasks.map((task) => [task.id, fieldsOf(task)]))
+  await see('GET /connectors?expand=status&expand=info')
+  await see('DELETE /connectors/SIDE-in/offsets')
+  await see('POST /connectors/SIDE-in/restart?includeTasks=true&onlyFailed=true')
+  await see('POST /connectors/SIDE-in/tasks/1/restart')
+  await see('POST /connectors/SIDE-in/tasks/0/restart')
+  await see('POST /connectors/SIDE-in/restart')
+  await see('PUT /connectors/SIDE-in/pause')
+  await reach('SIDE-in', 'PAUSED')
+  await see('PUT /connectors/SIDE-in/topics/reset')
+  await see('PUT /connectors/SIDE-in/stop')
+  await reach('SIDE-in', 'STOPPED', 0)
+  await see('PATCH /connectors/SIDE-in/config', { 'tasks.max': null, 'batch.size': '10' })
+  await see('PATCH /connectors/SIDE-in/offsets', { offsets: [] })
+  await see('PATCH /connectors/SIDE-in/offsets', { offsets: [{ partition: { filename: source.file }, offset: { position: 4 } }] })
+  await see('DELETE /connectors/SIDE-in')
+  await see('POST /connectors', { name: 'SIDE-in', config: source, initial_state: 'STOPPED' })
+  await reach('SIDE-in', 'STOPPED', 0)
+  await see('GET /connectors/SIDE-in/offsets')
+  await see('DELETE /connectors/SIDE-in/offsets')
+  await see('GET /connectors/SIDE-in/offsets')
+
+  await see('PUT /connectors/SIDE-out/config', sink, withoutTasks)
+  await waitFor('GET /connectors/SIDE-out/offsets', /"kafka_offset":2/)
+  await see('GET /connectors/SIDE-out/topics')
+  await see('PUT /connectors/SIDE-out/stop')
+  await reach('SIDE-out', 'STOPPED', 0)
+  await see('PUT /connectors/SIDE-out/config', { ...sink, 'tasks.max': '1' })
+  const partition = { kafka_topic: 'SIDE', kafka_partition: 0 }
+  for (const offset of [{ kafka_offset: 'x' }, { kafka_offset: 1 }, null]) {
+    await see('PATCH /connectors/SIDE-out/offsets', { offsets: [{ partition, offset }] })
+    await see('GET /connectors/SIDE-out/offsets')
+  }
+  await see('DELETE /connectors/SIDE-out/offsets')
+  await see('PUT /connectors/SIDE-out/resume')
+  for (const name of ['SIDE-in', 'SIDE-out']) await see(`DELETE /connectors/${name}`)
+  return seen
+}
+
+test('responds to the same requests with the same statuses and fields as Kafka Connect', async () => {
+  const [ours, theirs] = await Promise.all([transcript(gregorUrl, 'side1'), transcript(kafkaConnect!.url, 'side2')])
+  expect(ours).toEqual(theirs)
+})
+
+test('kafka-connect-py manages a connector through connect.port', async () => {
+  const script = `
+import json, sys
+from kafka_connect import KafkaConnect
+client = KafkaConnect(sys.argv[1])
+config = {'name': 'py', 'connector.class': 'FileStreamSinkConnector', 'file': sys.argv[2], 'topics': 'py'}
+seen = [client.validate_connector_config('FileStreamSinkConnector', config)['error_count']]
+client.create_connector({'name': 'py', 'config': config, 'initial_state': 'PAUSED'})
+seen += [list(client.list_connectors(expand='status', state='paused')), len(client.list_connector_tasks('py'))]
+client.stop_connector('py')
+seen.append(client.get_connector_status('py')['connector']['state'])
+seen.append(client.update_connector('py', {**config, 'topics': 'other'})['config']['topics'])
+client.delete_all_connectors(pattern='py')
+print(json.dumps(seen + ['py' in client.list_connectors()]))`
+  const python = join(repository, '.tmp/connect/venv/bin/python')
+  const { stdout, stderr } = await run(python, ['-c', script, gregorUrl, join(directory, 'py.out')])
+  expect(stdout || stderr).toBe('[0, ["py"], 1, "STOPPED", "other", false]\n')
+})
