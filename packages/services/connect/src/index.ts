@@ -1,2 +1,3 @@
 export { plugins } from './connectors/catalog.ts'
 export { connectorJobKind } from './api/job-kind.ts'
+export { type KeyTable, keyTables } from './config/key-tables.ts'

@@ -13,6 +13,7 @@ import { accessText } from './access-text.ts'
 import { adminApiIntroduction, adminApiReference } from './admin-api-page.ts'
 import { commandReference } from './command-page.ts'
 import { configReference } from './config-page.ts'
+import { connectorsIntroduction, connectorsReference } from './connectors-page.ts'
 import { httpReference } from './http-page.ts'
 import { table } from './table.ts'
 
@@ -65,6 +66,7 @@ export async function referencePages(): Promise<ReferencePage[]> {
       "The admin port serves the metrics at `/metrics`. Kafka's metrics have the names that the usual Prometheus exporter rules give them, and Gregor's own metrics start with `gregor_`. A summary consists of a gauge with the label `quantile` and the counters `_sum` and `_count`. The process metrics of prom-client (`process_*`, `nodejs_*`) are also included.",
       metricTable([...metricTables, hostMetrics].flatMap((table) => Object.values(table)))
     ),
+    page('connectors.md', 'Connector configuration', connectorsIntroduction, connectorsReference()),
     page('health.md', 'Health conditions', healthIntroduction, healthTable()),
     page('cli.md', 'Command line', commandIntroduction, commandReference(program)),
     page(

@@ -60,3 +60,18 @@ test('the balancer does not move the partitions of the jobs topic', () => {
   const partitions = [...balanceCluster(controller.core.state, knowledge).partitions]
   expect(partitions).toMatchObject([{ topic: '__jobs', pinned: 'runs jobs' }])
 })
+
+test("a connector's topic needs gregor.version 6, which can be lowered after the topic is deleted", () => {
+  const controller = cluster()
+  controller.createTopic('__jobs', [[1]], configs)
+  controller.register(2, { features: 'gregor.version=1-5,share.version=0-2' })
+  expect(() => controller.createTopic('__job.a.connector', [[1]], configs)).toThrow(
+    'Broker 2 runs a version that cannot run connectors. Upgrade it first'
+  )
+  const upgraded = cluster()
+  for (const name of ['__jobs', '__job.a.connector']) upgraded.createTopic(name, [[1]], configs)
+  expect(finalizedLevel(upgraded.image, gregorVersion)).toBe(6)
+  expect(setLevel(upgraded, 5, 2)).toContain('such as __job.a.connector')
+  upgraded.ask(deleteTopics({ topicNames: ['__job.a.connector'], topics: [], timeoutMs: 1000 }))
+  expect(setLevel(upgraded, 5, 2)).toBeNull()
+})

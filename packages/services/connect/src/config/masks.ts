@@ -1,15 +1,21 @@
 import { SECRET_MASK } from '@gregor/admin/connect'
 import type { ConfigKey, Problem } from '../kit/index.ts'
 import { keysOf, pluginOf } from './keys.ts'
-import { isOnlyReferences } from './references.ts'
+import { isOnlyReferences, replaceReferences } from './references.ts'
 
 type Values = Readonly<Record<string, string>>
 
-/** Applies to keys without a definition, and to the parameters of URLs. */
-const secretName = /pass|pwd|secret|token|credential|jaas|auth|sig|code|key$/i
-/** The password may contain an unescaped `@`, so it ends at the last one. */
-const userInfo = /(\/\/[^/?#@:]*:)([^/?#]*|[^?#]*)(?=@)|(\/\/)([^/?#@:]+)(?=@)/g
-const parameter = /([?&;]([\w.-]+)=)([^&;]*)/g
+/** Applies to keys without a definition. */
+const secretKey = /password|passphrase|secret|token|credential|jaas/i
+const secretParameter = /pass|pwd|secret|token|credential|auth|signature|^sig$|^code$|key$/i
+/** Hides references, which may contain any character of a URL, while a URL is searched for secrets. */
+const PLACEHOLDER = '_'
+const secretsInUrls = [
+  /[?&;](?<name>[\w.-]+)=(?<secret>[^&]*)/dg,
+  // The password may contain an unescaped `@` or `/`. Digits before a slash are a port.
+  /\/\/[^/?#@:[]*:(?!\d+\/)(?<secret>[^?#]*)@/dg,
+  /\/\/(?<secret>[^/?#@:]+)@/dg
+]
 /** A shorter secret is masked only as a whole word, because it could be part of any text. */
 const DISTINCT_CHARACTERS = 8
 
@@ -20,16 +26,18 @@ function maskValue(name: string, value: string, key: ConfigKey | undefined, secr
     secrets.push(secret)
     return SECRET_MASK
   }
-  if (key === undefined ? secretName.test(name) : key.type === 'PASSWORD') return hide(value)
-  if (!value.includes('://')) return value
-  return value
-    .replaceAll(parameter, (all, start: string, of: string, text: string) =>
-      secretName.test(of) ? start + hide(text) : all
-    )
-    .replaceAll(
-      userInfo,
-      (_, ...groups: (string | undefined)[]) => (groups[0] ?? groups[2]!) + hide(groups[1] ?? groups[3]!)
-    )
+  if (key === undefined ? secretKey.test(name) : key.type === 'PASSWORD') return hide(value)
+  if (!/:\/\/|^\s*jdbc:/.test(value)) return value
+  return secretsInUrls.reduce((url, pattern) => maskMatches(url, pattern, hide), value)
+}
+
+function maskMatches(url: string, pattern: RegExp, hide: (secret: string) => string): string {
+  const matches = [...replaceReferences(url, (text) => PLACEHOLDER.repeat(text.length)).matchAll(pattern)]
+  return matches.reduceRight((masked, { groups, indices }) => {
+    const [start, end] = indices!.groups!['secret']!
+    const isSecret = groups!['name'] === undefined || secretParameter.test(groups!['name'])
+    return isSecret ? masked.slice(0, start) + hide(url.slice(start, end)) + masked.slice(end) : masked
+  }, url)
 }
 
 function keysByName(values: Values): Map<string, ConfigKey> {

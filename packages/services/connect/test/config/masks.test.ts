@@ -1,0 +1,56 @@
+import { expect, test } from '@jest/globals'
+import { maskConfig, maskText, restoreSecrets } from '../../src/config/masks.ts'
+
+const stored = {
+  'connector.class': 'database-sink',
+  'connection.url': 'jdbc:postgresql://db/shop?password=in-url',
+  'connection.password': 'hunter2',
+  topics: 'orders'
+}
+const { masked } = maskConfig(stored)
+
+test.each([
+  ['https://app:pw@host/a?b=c', 'https://app:********@host/a?b=c'],
+  ['https://app:p@w@host/a', 'https://app:********@host/a'],
+  ['https://app:p/w@host/a', 'https://app:********@host/a'],
+  ['https://token@host/', 'https://********@host/'],
+  ['https://host:8443/users/@me', 'https://host:8443/users/@me'],
+  ['https://host/a?api_key=k&page=2&sig=s', 'https://host/a?api_key=********&page=2&sig=********'],
+  ['jdbc:mysql://h/db?user=a@b&password=p;w', 'jdbc:mysql://h/db?user=a@b&password=********'],
+  ['jdbc:postgresql:shop?password=pw', 'jdbc:postgresql:shop?password=********'],
+  ['https://app:${file:a:b}@host/?key=${env:GREGOR_SECRET_A}', 'https://app:${file:a:b}@host/?key=${env:GREGOR_SECRET_A}']
+])('shows the URL %s as %s', (url, shown) => {
+  expect(maskConfig({ ...stored, 'connection.url': url }).masked['connection.url']).toBe(shown)
+})
+
+test('shows a password only if it is nothing but a reference', () => {
+  const shown = ['${file:db:password}', 'a${file:db:password}'].map(
+    (password) => maskConfig({ ...stored, 'connection.password': password }).masked['connection.password']
+  )
+  expect(shown).toEqual(['${file:db:password}', '********'])
+})
+
+test('masks a secret in a message, also if it is escaped, but not a short secret inside a word', () => {
+  expect(maskText('a"b c/d, a%22b%20c%2Fd and a\\"b c/d', ['a"b c/d'])).toBe('********, ******** and ********')
+  expect(maskText('password "or" for orders', ['or', ''])).toBe('password "********" for orders')
+})
+
+test('the masks keep the stored secrets when other keys change', () => {
+  expect(JSON.stringify(masked)).not.toMatch(/hunter2|in-url/)
+  expect(restoreSecrets({ ...masked, topics: 'b' }, stored)).toEqual({ config: { ...stored, topics: 'b' }, problems: [] })
+})
+
+test.each<Record<string, string>>([
+  { 'connection.url': 'jdbc:postgresql://other/shop' },
+  { 'connection.url': 'jdbc:postgresql://other/shop?password=********' },
+  { 'connector.class': 'io.confluent.connect.jdbc.JdbcSinkConnector' },
+  { 'connection.user': '********' }
+])('restores no secret after the change %j', (change) => {
+  const { config, problems } = restoreSecrets({ ...masked, ...change }, stored)
+  expect(problems).not.toEqual([])
+  expect(JSON.stringify([config, problems])).not.toMatch(/hunter2|in-url/)
+})
+
+test('refuses a mask in a new connector', () => {
+  expect(restoreSecrets(masked).problems.map(({ key }) => key)).toEqual(['connection.url', 'connection.password'])
+})
