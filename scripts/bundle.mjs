@@ -26,8 +26,8 @@ const compiled = (path) => join(root, 'packages', path)
 
 /** These dependencies are not bundled, so that npm installs their native code or WebAssembly. */
 const beside = Object.keys(require('../package.json').dependencies)
-/** These modules are needed only by grpc-js features that Gregor does not use. */
-const unused = ['@grpc/proto-loader']
+/** These modules are optional native parts of ssh2 and pg, or serve grpc-js features that Gregor does not use. */
+const unused = ['cpu-features', './crypto/build/Release/sshcrypto.node', 'pg-native', '@grpc/proto-loader']
 
 await merge({
   cli: compiled('apps/server/dist/cli.js'),

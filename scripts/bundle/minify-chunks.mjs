@@ -26,8 +26,8 @@ export function minifyChunks({ traceable }) {
     const text = new RolldownMagicString(source)
     // V8 keeps each file's source in memory. A single non-Latin-1 character makes V8 use two bytes for every character
     // in the file.
-    for (const { 0: unit, index } of source.matchAll(/[\u0080-\uffff]/g))
-      text.overwrite(index, index + 1, `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)
+    for (const { 0: units, index } of source.matchAll(/[\u0080-\uffff]+/g))
+      text.overwrite(index, index + units.length, units.replaceAll(/[^]/g, escaped))
     if (!traceable.includes(name)) return { code: text.toString(), map: { mappings: '' } }
     for (const position of lineBreaks(parseSync(fileName, source).program)) text.appendLeft(position, '\n')
     return { code: text.toString(), map: text.generateMap({ hires: 'boundary' }).toString() }
@@ -41,6 +41,8 @@ export function minifyChunks({ traceable }) {
     { name: 'format-chunks', renderChunk: format, generateBundle: dropEmptyMaps }
   ]
 }
+
+const escaped = (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`
 
 function lineBreaks(program) {
   const positions = [0]

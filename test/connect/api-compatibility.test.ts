@@ -20,7 +20,10 @@ beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'gregor-connect-api-'))
   const [port] = await freePorts(1)
   gregorUrl = `http://127.0.0.1:${port}`
-  cluster = await startTestCluster({ brokers: 1, settings: { 'connect.port': String(port), 'connect.file.roots': directory } })
+  cluster = await startTestCluster({
+    brokers: 1,
+    settings: { 'connect.port': String(port), 'connect.file.roots': directory }
+  })
   kafkaConnect = await startKafkaConnect(cluster.bootstrap, { settings: { 'offset.flush.interval.ms': '200' } })
 })
 
@@ -37,7 +40,9 @@ function comparable(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(comparable)
   if (typeof value !== 'object' || value === null) return value
   const fields = Object.entries(value).filter(([name]) => name !== 'gregor')
-  return Object.fromEntries(fields.map(([name, field]) => [name, ownFields.has(name) ? typeof field : comparable(field)]))
+  return Object.fromEntries(
+    fields.map(([name, field]) => [name, ownFields.has(name) ? typeof field : comparable(field)])
+  )
 }
 
 const fieldsOf = (value: object): string[] => Object.keys(comparable(value) as object).sort()
@@ -58,18 +63,30 @@ async function transcript(url: string, side: string): Promise<unknown[]> {
   const waitFor = (line: string, pattern: RegExp) =>
     until(`${side}: ${line} matches ${pattern}`, async () => pattern.test((await send(line)).text), 60_000)
   const reach = (name: string, state: string, tasks = 1) =>
-    until(`${side}: ${name} is ${state}`, async () => {
-      const status = (await send(`GET /connectors/${name}/status`)).json as Partial<ConnectorStatus>
-      return status.tasks?.length === tasks && [status.connector!, ...status.tasks].every((one) => one.state === state)
-    }, 60_000)
+    until(
+      `${side}: ${name} is ${state}`,
+      async () => {
+        const status = (await send(`GET /connectors/${name}/status`)).json as Partial<ConnectorStatus>
+        return (
+          status.tasks?.length === tasks && [status.connector!, ...status.tasks].every((one) => one.state === state)
+        )
+      },
+      60_000
+    )
   const withoutTasks = (info: object): unknown => comparable({ ...info, tasks: undefined })
 
   await writeFile(join(directory, `${side}.in`), 'one\ntwo\n')
-  const source = { 'connector.class': 'FileStreamSource', 'tasks.max': 1, file: join(directory, 'SIDE.in'), topic: 'SIDE' }
+  const source = {
+    'connector.class': 'FileStreamSource',
+    'tasks.max': 1,
+    file: join(directory, 'SIDE.in'),
+    topic: 'SIDE'
+  }
   const sink = { 'connector.class': 'FileStreamSink', file: join(directory, 'SIDE.out'), topics: 'SIDE' }
   await see('GET /')
   await see('GET /connectors')
-  for (const path of ['', '/config', '/status', '/tasks', '/topics', '/offsets', '/tasks/0/status']) await see(`GET /connectors/none${path}`)
+  for (const path of ['', '/config', '/status', '/tasks', '/topics', '/offsets', '/tasks/0/status'])
+    await see(`GET /connectors/none${path}`)
   for (const action of ['pause', 'resume', 'stop', 'topics/reset']) await see(`PUT /connectors/none/${action}`)
   await see('POST /connectors/none/restart')
   await see('PATCH /connectors/none/config', { topic: 'a' })
@@ -95,8 +112,11 @@ async function transcript(url: string, side: string): Promise<unknown[]> {
   await reach('SIDE-in', 'RUNNING')
   await see('POST /connectors', { name: 'SIDE-in', config: source }, (error) => error)
   await waitFor('GET /connectors/SIDE-in/offsets', /"position":8/)
-  for (const path of ['', '/config', '/status', '/topics', '/offsets', '/tasks/0/status', '/tasks/1/status']) await see(`GET /connectors/SIDE-in${path}`)
-  await see('GET /connectors/SIDE-in/tasks', undefined, (tasks: { id: object }[]) => tasks.map((task) => [task.id, fieldsOf(task)]))
+  for (const path of ['', '/config', '/status', '/topics', '/offsets', '/tasks/0/status', '/tasks/1/status'])
+    await see(`GET /connectors/SIDE-in${path}`)
+  await see('GET /connectors/SIDE-in/tasks', undefined, (tasks: { id: object }[]) =>
+    tasks.map((task) => [task.id, fieldsOf(task)])
+  )
   await see('GET /connectors?expand=status&expand=info')
   await see('DELETE /connectors/SIDE-in/offsets')
   await see('POST /connectors/SIDE-in/restart?includeTasks=true&onlyFailed=true')
@@ -110,7 +130,9 @@ async function transcript(url: string, side: string): Promise<unknown[]> {
   await reach('SIDE-in', 'STOPPED', 0)
   await see('PATCH /connectors/SIDE-in/config', { 'tasks.max': null, 'batch.size': '10' })
   await see('PATCH /connectors/SIDE-in/offsets', { offsets: [] })
-  await see('PATCH /connectors/SIDE-in/offsets', { offsets: [{ partition: { filename: source.file }, offset: { position: 4 } }] })
+  await see('PATCH /connectors/SIDE-in/offsets', {
+    offsets: [{ partition: { filename: source.file }, offset: { position: 4 } }]
+  })
   await see('DELETE /connectors/SIDE-in')
   await see('POST /connectors', { name: 'SIDE-in', config: source, initial_state: 'STOPPED' })
   await reach('SIDE-in', 'STOPPED', 0)

@@ -15,13 +15,23 @@ export function connectorsReference(): string {
   return sections.join('\n')
 }
 
-const defaultOf = (key: Key): string => (key.default ? `\`${key.default.replaceAll('\n', String.raw`\n`)}\`` : key.isRequired ? 'required' : '')
+const defaultOf = (key: Key): string =>
+  key.default ? `\`${key.default.replaceAll('\n', String.raw`\n`)}\`` : key.isRequired ? 'required' : ''
 
-const markers = ({ type, isAddress }: Key): string => (type === 'PASSWORD' ? '(secret) ' : '') + (isAddress ? '(address) ' : '')
+const markers = ({ type, isAddress }: Key): string =>
+  (type === 'PASSWORD' ? '(secret) ' : '') + (isAddress ? '(address) ' : '')
 
 function allowedValues({ type, choices, min, max }: Key): string {
   if (choices !== undefined) return choices.map((choice) => (choice === '' ? 'empty' : `\`${choice}\``)).join(', ')
   if (min !== undefined) return max === undefined ? `${min} or more` : `${min} to ${max}`
   const number = max === undefined ? 'a number' : `up to ${max}`
-  return { STRING: 'text', PASSWORD: 'text', CLASS: 'a name', LIST: 'a list', BOOLEAN: 'true or false', INT: number, LONG: number }[type]
+  return {
+    STRING: 'text',
+    PASSWORD: 'text',
+    CLASS: 'a name',
+    LIST: 'a list',
+    BOOLEAN: 'true or false',
+    INT: number,
+    LONG: number
+  }[type]
 }

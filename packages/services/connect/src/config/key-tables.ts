@@ -16,11 +16,21 @@ export interface KeyTable {
 const unique = (keys: readonly ConfigKey[]): ConfigKey[] => [...new Map(keys.map((key) => [key.name, key])).values()]
 
 export function keyTables(): KeyTable[] {
-  const [source, sink] = (['source', 'sink'] as const).map((type) => ({ name: type, type, doc: '', keys: [] }) as unknown as Plugin) as [Plugin, Plugin]
-  const [ofSource, ofSink] = [source, sink].map((plugin) => Object.values(commonKeys(plugin)).flat()) as [ConfigKey[], ConfigKey[]]
-  const isShared = ({ name }: ConfigKey): boolean => [ofSource, ofSink].every((keys) => keys.some((key) => key.name === name))
+  const [source, sink] = (['source', 'sink'] as const).map(
+    (type) => ({ name: type, type, doc: '', keys: [] }) as unknown as Plugin
+  ) as [Plugin, Plugin]
+  const [ofSource, ofSink] = [source, sink].map((plugin) => Object.values(commonKeys(plugin)).flat()) as [
+    ConfigKey[],
+    ConfigKey[]
+  ]
+  const isShared = ({ name }: ConfigKey): boolean =>
+    [ofSource, ofSink].every((keys) => keys.some((key) => key.name === name))
   return [
-    { title: 'All connectors', doc: 'Under a class name, `errors.deadletterqueue.context.headers.enable` is false by default.', keys: ofSink.filter(isShared) },
+    {
+      title: 'All connectors',
+      doc: 'Under a class name, `errors.deadletterqueue.context.headers.enable` is false by default.',
+      keys: ofSink.filter(isShared)
+    },
     { title: 'All sources', doc: '', keys: ofSource.filter((key) => !isShared(key)) },
     { title: 'All sinks', doc: '', keys: ofSink.filter((key) => !isShared(key)) },
     ...plugins.map(({ name, doc, keys }) => ({ title: name, doc, keys })),
@@ -30,12 +40,15 @@ export function keyTables(): KeyTable[] {
 }
 
 function converterTables(sink: Plugin): KeyTable[] {
-  const doc = "The default is `json` for a source, `auto` for a sink, and Kafka's `JsonConverter` with schemas under a class name."
+  const doc =
+    "The default is `json` for a source, `auto` for a sink, and Kafka's `JsonConverter` with schemas under a class name."
   const choosing = converterKeys(sink, new Map()).map(({ default: _, ...key }) => key)
   const ofKinds = ['json', 'string', 'avro', 'protobuf', 'json-schema'].map((kind) => ({
     title: `Converter ${kind}`,
     doc: "The same keys exist below `key.converter`. These are the defaults under the short name. The converter's class name brings its original defaults.",
-    keys: converterKeys(sink, new Map([['value.converter', kind]])).filter(({ name }) => name.startsWith('value.converter.'))
+    keys: converterKeys(sink, new Map([['value.converter', kind]])).filter(({ name }) =>
+      name.startsWith('value.converter.')
+    )
   }))
   return [{ title: 'Converters', doc, keys: choosing }, ...ofKinds]
 }

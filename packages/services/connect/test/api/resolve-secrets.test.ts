@@ -18,11 +18,13 @@ const resolve = (value: string, from = directory) =>
   resolveSecrets({ key: value }, { ...secretSources(from), variable: (name) => variables[name] })
 
 test('resolves files and variables once, and leaves other placeholders alone', async () => {
-  expect(await resolve(`\${topic} \${file:db:port} \${file:${directory}/db:password} \${env:GREGOR_SECRET_A}`)).toEqual({
-    config: { key: '${topic} 5432 $&${env:GREGOR_SECRET_A} a-value' },
-    secrets: ['5432', '$&${env:GREGOR_SECRET_A}', 'a-value'],
-    problems: []
-  })
+  expect(await resolve(`\${topic} \${file:db:port} \${file:${directory}/db:password} \${env:GREGOR_SECRET_A}`)).toEqual(
+    {
+      config: { key: '${topic} 5432 $&${env:GREGOR_SECRET_A} a-value' },
+      secrets: ['5432', '$&${env:GREGOR_SECRET_A}', 'a-value'],
+      problems: []
+    }
+  )
 })
 
 test.each([

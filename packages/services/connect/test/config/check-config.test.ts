@@ -3,7 +3,13 @@ import { valueProblem } from '../../src/config/check-value.ts'
 import { checkConfig, keysOf, pluginOf } from '../../src/config/index.ts'
 import { plugins } from '../../src/connectors/catalog.ts'
 
-const sink = { name: 'a', 'connector.class': 'database-sink', topics: 'orders', 'connection.url': 'jdbc:postgresql://db/shop', 'connection.user': 'app' }
+const sink = {
+  name: 'a',
+  'connector.class': 'database-sink',
+  topics: 'orders',
+  'connection.url': 'jdbc:postgresql://db/shop',
+  'connection.user': 'app'
+}
 const check = (changes: Record<string, string>) => checkConfig(new Map(Object.entries({ ...sink, ...changes })))
 const deadLetters = { 'errors.tolerance': 'all', 'errors.deadletterqueue.topic.name': 'orders.dead' }
 
@@ -34,7 +40,8 @@ test.each<[string, Record<string, string>, string]>([
 
 test.each(['errors.log.enable', 'consumer.override.max.poll.records', 'errors.deadletterqueue.topic.name'])(
   'warns that %s has no effect',
-  (key) => expect(check({ [key]: '1' })).toEqual([{ key, message: expect.stringContaining('no effect'), isWarning: true }])
+  (key) =>
+    expect(check({ [key]: '1' })).toEqual([{ key, message: expect.stringContaining('no effect'), isWarning: true }])
 )
 
 test('finds a class by its simple name only if that name is unique', () => {
@@ -42,11 +49,18 @@ test('finds a class by its simple name only if that name is unique', () => {
   expect(pluginOf('JdbcSinkConnector')).toBeUndefined()
 })
 
-test.each(plugins.map((plugin) => [plugin.name, plugin] as const))('%s has valid defaults and typed secrets', (_, plugin) => {
-  const keys = keysOf(plugin, new Map())
-  expect(keys.filter((key) => key.default !== undefined).flatMap((key) => valueProblem(key, key.default) ?? [])).toEqual([])
-  expect(keys.filter(({ name, type }) => /(?:password|passphrase|secret|token)$/.test(name) && type !== 'PASSWORD')).toEqual([])
-  const hasAddress = plugin.keys.some(({ isAddress }) => isAddress)
-  expect(keys.filter(({ type }) => type === 'PASSWORD' && !hasAddress)).toEqual([])
-  expect(() => checkConfig(new Map([['connector.class', plugin.name]]))).not.toThrow()
-})
+test.each(plugins.map((plugin) => [plugin.name, plugin] as const))(
+  '%s has valid defaults and typed secrets',
+  (_, plugin) => {
+    const keys = keysOf(plugin, new Map())
+    expect(
+      keys.filter((key) => key.default !== undefined).flatMap((key) => valueProblem(key, key.default) ?? [])
+    ).toEqual([])
+    expect(
+      keys.filter(({ name, type }) => /(?:password|passphrase|secret|token)$/.test(name) && type !== 'PASSWORD')
+    ).toEqual([])
+    const hasAddress = plugin.keys.some(({ isAddress }) => isAddress)
+    expect(keys.filter(({ type }) => type === 'PASSWORD' && !hasAddress)).toEqual([])
+    expect(() => checkConfig(new Map([['connector.class', plugin.name]]))).not.toThrow()
+  }
+)

@@ -18,7 +18,10 @@ test.each([
   ['https://host/a?api_key=k&page=2&sig=s', 'https://host/a?api_key=********&page=2&sig=********'],
   ['jdbc:mysql://h/db?user=a@b&password=p;w', 'jdbc:mysql://h/db?user=a@b&password=********'],
   ['jdbc:postgresql:shop?password=pw', 'jdbc:postgresql:shop?password=********'],
-  ['https://app:${file:a:b}@host/?key=${env:GREGOR_SECRET_A}', 'https://app:${file:a:b}@host/?key=${env:GREGOR_SECRET_A}']
+  [
+    'https://app:${file:a:b}@host/?key=${env:GREGOR_SECRET_A}',
+    'https://app:${file:a:b}@host/?key=${env:GREGOR_SECRET_A}'
+  ]
 ])('shows the URL %s as %s', (url, shown) => {
   expect(maskConfig({ ...stored, 'connection.url': url }).masked['connection.url']).toBe(shown)
 })
@@ -37,7 +40,10 @@ test('masks a secret in a message, also if it is escaped, but not a short secret
 
 test('the masks keep the stored secrets when other keys change', () => {
   expect(JSON.stringify(masked)).not.toMatch(/hunter2|in-url/)
-  expect(restoreSecrets({ ...masked, topics: 'b' }, stored)).toEqual({ config: { ...stored, topics: 'b' }, problems: [] })
+  expect(restoreSecrets({ ...masked, topics: 'b' }, stored)).toEqual({
+    config: { ...stored, topics: 'b' },
+    problems: []
+  })
 })
 
 test.each<Record<string, string>>([
