@@ -4,6 +4,7 @@ import type { AppendableDatabase, Column } from '../engine/database.ts'
 import { quoteText } from '../engine/quote.ts'
 import { engineModule } from './engine-module.ts'
 import { fillChunk } from './fill-chunk.ts'
+import { noteResult } from './free-results.ts'
 
 export interface DatabaseOptions {
   /** By default, the database is in memory. */
@@ -77,7 +78,9 @@ export class DuckDatabase implements AppendableDatabase {
     values: readonly (string | number | bigint)[] = []
   ): Promise<Row[]> {
     const reader = await this.connection.runAndReadAll(sql, values.length > 0 ? [...values] : undefined)
-    return reader.getRowsJS() as unknown as Row[]
+    const rows = reader.getRowsJS() as unknown as Row[]
+    noteResult(rows[0]?.[0] instanceof Uint8Array ? rows[0][0].length : 0)
+    return rows
   }
 
   async columnsOf(select: string): Promise<Column[]> {

@@ -1,4 +1,5 @@
 import { type Plan, type PlanInput, type QueryText, STEP_TIMES } from '../../src/continuous/plan/plan.ts'
+import { changesOf, emptyChangedKeys, sameKey } from '../../src/continuous/run/tables.ts'
 import type { Column, Database } from '../../src/engine/database.ts'
 import { quoteName } from '../../src/engine/quote.ts'
 import { baseTable } from '../../src/syntax/build.ts'
@@ -42,13 +43,10 @@ export class PlanRunner {
       [
         `CREATE OR REPLACE TEMP TABLE ${STEP_TIMES} AS SELECT '-infinity'::TIMESTAMP AS previous_watermark, '-infinity'::TIMESTAMP AS watermark`,
         ...inputs.map(({ table }) => create(`accepted_${table.topic}`, [...table.columns, ...metadataColumns])),
-        ...state.flatMap(({ name, columns, key, changedKeys }) => [
-          create(name, columns),
-          create(`saved_${name}`, columns),
-          create(
-            changedKeys,
-            columns.filter((column) => key.includes(column.name))
-          )
+        ...state.flatMap((table) => [
+          create(table.name, table.columns),
+          create(`saved_${table.name}`, table.columns),
+          emptyChangedKeys(table)
         ])
       ].join(';')
     )
@@ -81,11 +79,13 @@ export class PlanRunner {
 
   /** Saves the rows whose keys were reported, and then rebuilds the state from all that has been saved. */
   async restart(): Promise<void> {
-    for (const { name, key, changedKeys } of this.#plan.state) {
-      const isSame = key.map((column) => `a.${column} IS NOT DISTINCT FROM b.${column}`).join(' AND ')
-      await this.#db.run(`DELETE FROM saved_${name} a USING ${changedKeys} b WHERE ${isSame};
-        INSERT INTO saved_${name} SELECT DISTINCT ON (${key.join()}) * FROM ${name} a SEMI JOIN ${changedKeys} b ON ${isSame};
-        DELETE FROM ${changedKeys}; CREATE OR REPLACE TEMP TABLE ${name} AS FROM saved_${name}`)
+    for (const table of this.#plan.state) {
+      const { name, key } = table
+      const changed = `(SELECT c.* ${changesOf(table)})`
+      const isSame = sameKey(table, 'a', 'b')
+      await this.#db.run(`DELETE FROM saved_${name} a USING ${changed} b WHERE ${isSame};
+        INSERT INTO saved_${name} SELECT DISTINCT ON (${key.join()}) * FROM ${name} a SEMI JOIN ${changed} b ON ${isSame};
+        ${emptyChangedKeys(table)}; CREATE OR REPLACE TEMP TABLE ${name} AS FROM saved_${name}`)
     }
   }
 

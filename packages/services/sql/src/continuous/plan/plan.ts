@@ -24,7 +24,10 @@ export interface StateTable {
   readonly columns: readonly Column[]
   /** The names of the columns that identify a row. Their values may be NULL. */
   readonly key: readonly string[]
-  /** A table with the key columns. A step adds the key of each row that it inserts, updates or deletes. */
+  /**
+   * A table with the key columns and `__is_new`. A step adds the key of each row that it inserts, updates or deletes.
+   * `__is_new` is true only if the key had no row before that change.
+   */
   readonly changedKeys: string
 }
 

@@ -23,7 +23,7 @@ export class State {
 
   /** The keys of `rows` must be new. */
   insert(rows: string): void {
-    this.#report(rows)
+    this.#report(rows, { isNew: true })
     this.#plan.step.push(`INSERT INTO ${this.name} SELECT ${this.columns.join(', ')} FROM ${rows}`)
   }
 
@@ -75,7 +75,7 @@ export class State {
     return { rows: difference, snapshot: this.name }
   }
 
-  #report(rows: string): void {
-    this.#plan.step.push(`INSERT INTO ${this.#changedKeys} SELECT ${this.#key.join(', ')} FROM ${rows}`)
+  #report(rows: string, { isNew = false } = {}): void {
+    this.#plan.step.push(`INSERT INTO ${this.#changedKeys} SELECT ${[...this.#key, isNew].join(', ')} FROM ${rows}`)
   }
 }

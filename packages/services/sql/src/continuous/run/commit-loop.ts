@@ -124,7 +124,7 @@ export class CommitLoop {
   async #write(changes: PackedRows): Promise<void> {
     const { plan, committer, checkState, checkOutput } = this.#parts
     const { reader, watermark } = this.#query
-    if (changes.count > 0) await this.#state.settle()
+    if (changes.count > 0 || this.#hasMoved) await this.#state.settle()
     if (this.#nowMs() - this.#outputCheckedAtMs >= COMMIT_INTERVAL_MS) {
       await checkOutput()
       this.#outputCheckedAtMs = this.#nowMs()

@@ -3,7 +3,7 @@ import { quoteName } from '../../engine/quote.ts'
 import type { StateTable } from '../plan/plan.ts'
 import { PackedRows } from './packed-rows.ts'
 import { keyText, valueText } from './state-format.ts'
-import { emptyTable, keyColumnsOf, sameKey } from './tables.ts'
+import { changesOf, emptyChangedKeys } from './tables.ts'
 
 const SAMPLE_ROWS = 1000
 /** Deleted rows keep their memory until the table is rewritten. This many are always tolerated. */
@@ -41,8 +41,7 @@ export class StateTables {
     if (this.#tables.length === 0) return PackedRows.none
     const selects = this.#tables.map(
       (table) => `SELECT ${keyText(table, 'c')}, CASE WHEN s.__exists THEN ${valueText(table, 's')} END, NULL, NULL
-        FROM (SELECT DISTINCT * FROM ${quoteName(table.changedKeys)}) c
-        LEFT JOIN (SELECT *, true AS __exists FROM ${quoteName(table.name)}) s ON ${sameKey(table, 'c', 's')}`
+        ${changesOf(table)}`
     )
     return PackedRows.read(this.#database, selects.join(' UNION ALL '))
   }
@@ -58,7 +57,7 @@ export class StateTables {
     for (const [index, table] of this.#tables.entries()) {
       const [rows, changed] = counts[index]!
       await this.#sample(index, changed)
-      if (changed > 0) statements.push(emptyTable(table.changedKeys, keyColumnsOf(table)))
+      if (changed > 0) statements.push(emptyChangedKeys(table))
       if ((this.#changes[index]! += changed) < Math.max(rows, DEAD_ROWS_MIN)) continue
       statements.push(`CREATE OR REPLACE TEMP TABLE ${quoteName(table.name)} AS FROM ${quoteName(table.name)}`)
       this.#changes[index] = 0

@@ -8,7 +8,7 @@ import { type Plan, STEP_TIMES } from '../plan/plan.ts'
 import type { InputPartition, Portion } from './input-partition.ts'
 import { PackedRows } from './packed-rows.ts'
 import { type Admission, StepInput } from './step-input.ts'
-import { emptyTable, keyColumnsOf, timestampOf } from './tables.ts'
+import { emptyChangedKeys, emptyTable, timestampOf } from './tables.ts'
 import { FUTURE_MS_MAX, type StepTimes } from './watermark.ts'
 
 export interface StepOutcome extends Admission {
@@ -60,7 +60,7 @@ export class Stepper {
       ...this.#inputs.map(({ reset }) => reset),
       ...state.flatMap((table) => [
         emptyTable(table.name, table.columns),
-        emptyTable(table.changedKeys, keyColumnsOf(table))
+        emptyChangedKeys(table)
       ])
     ]
     await this.#database.run(statements.join(';\n'))

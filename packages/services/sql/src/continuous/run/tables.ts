@@ -9,6 +9,22 @@ export const emptyTable = (name: string, columns: readonly Column[]): string =>
 export const keyColumnsOf = ({ columns, key }: Pick<StateTable, 'columns' | 'key'>): Column[] =>
   key.map((wanted) => columns.find(({ name }) => name === wanted)!)
 
+export const emptyChangedKeys = (table: StateTable): string =>
+  emptyTable(table.changedKeys, [...keyColumnsOf(table), { name: '__is_new', type: 'BOOLEAN' }])
+
+/**
+ * A FROM clause with each changed key as `c` and its current row, if any, as `s`. It leaves out rows that were inserted
+ * and deleted again since the last commit, which under a backlog are most rows of sessions and joins.
+ */
+export function changesOf(table: StateTable): string {
+  const keys = table.key.map(quoteName)
+  const selected = [...keys, 'arg_min(__is_new, rowid) AS __is_new'].join(', ')
+  const groups = keys.length > 0 ? `GROUP BY ${keys.join(', ')}` : 'HAVING count(*) > 0'
+  return `FROM (SELECT ${selected} FROM ${quoteName(table.changedKeys)} ${groups}) c
+    LEFT JOIN (SELECT *, true AS __exists FROM ${quoteName(table.name)}) s ON ${sameKey(table, 'c', 's')}
+    WHERE s.__exists OR NOT c.__is_new`
+}
+
 /** Compares the keys of two relations. */
 export const sameKey = ({ key }: StateTable, left: string, right: string): string =>
   key.map((name) => `${left}.${quoteName(name)} IS NOT DISTINCT FROM ${right}.${quoteName(name)}`).join(' AND ') ||
