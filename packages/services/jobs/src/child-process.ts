@@ -12,6 +12,8 @@ export interface ChildOptions {
   readonly handlers: CallHandlers
   /** The process is killed if its resident memory exceeds this size. */
   readonly memoryBytes: number
+  /** The process inherits no variables, and gets these instead. */
+  readonly environment?: Readonly<Record<string, string>>
 }
 
 export interface Child {

@@ -15,6 +15,8 @@ export interface JobRun {
 export interface JobKind {
   /** The file that the job's process runs. It calls `serveJob`. */
   readonly entry: URL
+  /** The environment variables of the process. */
+  readonly environment?: Readonly<Record<string, string>>
   /** The broker's handlers for `context.call`. They must check the permissions of `owner`. */
   readonly handlers?: (run: JobRun) => CallHandlers
 }

@@ -27,10 +27,16 @@ class RunningChild implements Child {
 
   constructor(options: ChildOptions) {
     this.#options = options
-    // Fast API calls can make Node 26 abort (see avoid-node-abort.ts in packages/apps/server).
-    const flags = [`--max-old-space-size=${Math.ceil(options.memoryBytes / 2 ** 20)}`, '--no-turbo-fast-api-calls']
+    const flags = [
+      `--max-old-space-size=${Math.ceil(options.memoryBytes / 2 ** 20)}`,
+      // V8 would derive a large young generation from that limit, in which dead buffers wait long to be freed.
+      '--max-semi-space-size=8',
+      '--expose-gc',
+      // Fast API calls can make Node 26 abort (see avoid-node-abort.ts in packages/apps/server).
+      '--no-turbo-fast-api-calls'
+    ]
     const child = (this.#process = spawn(process.execPath, [...flags, fileURLToPath(options.entry)], {
-      env: { GREGOR_CLIENT_ID: options.clientId },
+      env: { ...options.environment, GREGOR_CLIENT_ID: options.clientId },
       stdio: ['ignore', 'ignore', 'pipe', 'pipe', 'pipe']
     }))
     this.exited = new Promise((resolve) => {

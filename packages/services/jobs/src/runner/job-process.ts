@@ -82,7 +82,7 @@ export class JobProcess {
     if (!Object.hasOwn(kinds, job.kind)) {
       throw new Error(`Broker ${node.nodeId} cannot run jobs of kind ${job.kind}. Upgrade it, or delete the job.`)
     }
-    const { entry, handlers } = await kinds[job.kind]!()
+    const { handlers, ...program } = await kinds[job.kind]!()
     const owner = node.actForJob(job, [stateTopicOf(job), groupIdOf(job), ...transactionalIdsOf(job)])
     const own = {
       createStateTopic: () => resources.createStateTopic(job),
@@ -95,7 +95,7 @@ export class JobProcess {
       }
     }
     const all = { ...handlers?.({ node, owner, job, maskWith: (mask) => (this.#mask = mask) }), ...own }
-    return startChild({ entry, caller: owner, clientId: `job-${job.name}`, handlers: all, memoryBytes })
+    return startChild({ ...program, caller: owner, clientId: `job-${job.name}`, handlers: all, memoryBytes })
   }
 
   #masked(error: unknown): Error {
