@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { type ClientContext, endOffsets, fetchAt } from '@gregor/client'
+import { restore } from '../../packages/services/sql/src/continuous/run/restore.ts'
 import { DuckDatabase } from '../../packages/services/sql/src/io/duckdb.ts'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { http, openHttp, urlOf } from '../support/http.ts'
@@ -160,7 +161,46 @@ describe('statements', () => {
   )
 })
 
+describe('a chain of queries', () => {
+  test.concurrent(
+    'replacing a query warns about the readers of a column that is removed or changes its type',
+    async () => {
+      await topic('prices', values({ item: 'a', cents: 150 }))
+      const replace = async (list: string) =>
+        (await run(`CREATE OR REPLACE STREAM priced AS SELECT ${list} FROM prices`)).warnings
+      await replace('item, cents')
+      await run('CREATE STREAM dear AS FROM priced WHERE cents > 100')
+      expect(await replace('item, cents, 1 AS added')).toEqual([])
+      expect(await replace('cents / 100 AS cents')).toEqual([expect.stringMatching(/^The query dear .*: item, cents\./)])
+      await run('DROP STREAM dear')
+      await run('DROP STREAM priced')
+    },
+    TIMEOUT_MS
+  )
+})
+
 describe('records', () => {
+  test.concurrent(
+    'records that arrive one by one share steps, and a query without input commits nothing',
+    async () => {
+      await topic('drops', values({ n: 0 }))
+      await run('CREATE STREAM dripped AS FROM drops')
+      const { stateTopic } = await caughtUp(cluster, 'dripped')
+      const [before, startMs] = [await endOf(stateTopic), performance.now()]
+      for (let n = 1; n <= 200; n++) await write(context, 'drops', values({ n }))
+      await expectRows('SELECT count(*) FROM dripped', [201])
+      await caughtUp(cluster, 'dripped')
+      await context.pause(1500)
+      const after = await endOf(stateTopic)
+      // Each commit is a checkpoint and a transaction marker.
+      expect((after - before) / 2).toBeLessThanOrEqual((performance.now() - startMs) / 100 + 2)
+      await context.pause(2500)
+      expect(await endOf(stateTopic)).toBe(after)
+      await run('DROP STREAM dripped')
+    },
+    TIMEOUT_MS
+  )
+
   test.concurrent(
     'bad records are rejected with their bytes and the reason',
     async () => {
@@ -374,6 +414,19 @@ test(
   },
   TIMEOUT_MS
 )
+
+test('a restore reports its progress up to the end of the state topic', async () => {
+  const rows = Array.from({ length: 40_000 }, (_, n) => ({ key: `["other","${n}"]`, value: 'x'.repeat(500) }))
+  await topic('saved', rows, compacted)
+  const database = await DuckDatabase.open()
+  const percents: number[] = []
+  const onProgress = (percent: number) => void percents.push(percent)
+  await restore({ ...context, call: async () => undefined }, database, { topic: 'saved', task: 0, state: [], onProgress })
+  database.close()
+  expect(percents[0]).toBeLessThan(100)
+  expect(percents).toEqual(percents.toSorted((a, b) => a - b))
+  expect(percents.at(-1)).toBe(100)
+})
 
 async function follow(select: string) {
   const response = await openHttp(`${urlOf(cluster)}/v1/sql?follow=true`, { body: select })

@@ -36,6 +36,13 @@ describe('package dependencies', () => {
     expect(packageDirectories.toSorted()).toEqual(directories.toSorted())
   })
 
+  test("only sql/src/syntax reads DuckDB's syntax trees and plans, whose format changes between releases", () => {
+    const readers = files.filter(({ text }) => /json_serialize_|^import (?!type ).*syntax\/tree\.ts/m.test(text))
+    expect(new Set(readers.map(({ path }) => path.replace(/(syntax)\/.*/, '$1')))).toEqual(
+      new Set(['packages/services/sql/src/syntax'])
+    )
+  })
+
   test('a package imports only the packages that are listed before it', () => {
     const wrong = imports.filter(
       ({ package: from, target }) => layers.findIndex((layer) => isImportOf(layer, target)) >= layers.indexOf(from)

@@ -9,6 +9,7 @@ import { createTopic } from '../topics.mjs'
 import { auctionChunks, clientContext, eventTopic, jobStatus, sql } from './clients.mjs'
 
 const RATE = 20_000
+const PRODUCER_ROUNDS = 3
 const WARM_UP_SECONDS = 3
 const SCAN = 'SELECT channel, count(*), sum(price) FROM bids GROUP BY ALL'
 const padding = 'x'.repeat(160)
@@ -132,22 +133,28 @@ async function producers(bench) {
     return p99(await paced.write(rate * seconds, rate))
   }
   const feed = await startFeed(bench, 'beside', { keys: 1000 })
-  const alone = await measure()
-  const drop = await startQuery(bench, 'MATERIALIZED VIEW', 'beside_view', lastOfKeys('beside'))
-  const besideView = await measure()
-  await drop()
-  const done = new AbortController()
-  const scanning = (async () => {
-    while (!done.signal.aborted) await sql(cluster, SCAN)
-  })()
-  const besideScan = await measure()
-  done.abort()
-  await Promise.all([scanning, feed.stop()])
+  const rounds = []
+  await measure()
+  for (let round = 0; round < PRODUCER_ROUNDS; round++) {
+    const alone = await measure()
+    const drop = await startQuery(bench, 'MATERIALIZED VIEW', `beside_${round}`, lastOfKeys('beside'))
+    const view = (await measure()) / alone
+    await drop()
+    const done = new AbortController()
+    const scanning = (async () => {
+      while (!done.signal.aborted) await sql(cluster, SCAN)
+    })()
+    rounds.push({ alone, view, scans: (await measure()) / alone })
+    done.abort()
+    await scanning
+  }
+  await feed.stop()
   paced.close()
+  const medianOf = (figure) => rounds.map((round) => round[figure]).sort((a, b) => a - b)[PRODUCER_ROUNDS >> 1]
   return {
-    'producers alone, p99 in ms': alone,
-    'beside a view, p99 in ms': besideView,
-    'beside repeated scans, p99 in ms': besideScan
+    'producers alone, p99 in ms': medianOf('alone'),
+    'beside a view, as a ratio': medianOf('view'),
+    'beside repeated scans, as a ratio': medianOf('scans')
   }
 }
 

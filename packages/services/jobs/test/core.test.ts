@@ -47,6 +47,14 @@ describe('definitions', () => {
     expect(definitions.jobs.size).toBe(0)
   })
 
+  test('only the latest definition of a job is kept, under one key that compaction can merge', () => {
+    const definitions = new Definitions()
+    const records = ['first', 'second', 'third'].map((revision) => recordOf('a', storedJob('a', { revision })))
+    for (const record of records) definitions.apply(record)
+    expect(new Set(records.map(({ key }) => key)).size).toBe(1)
+    expect([...definitions.jobs.values()]).toEqual([storedJob('a', { revision: 'third' })])
+  })
+
   test.each(['{', 'null', '{"version":2}', recordOf('a', storedJob('a', { id: '../x' })).value])(
     'the value %s is reported and not run',
     (value) => {

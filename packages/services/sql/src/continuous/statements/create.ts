@@ -14,6 +14,7 @@ import { checkOptions, checkTaskCount } from './check-options.ts'
 import { inputStarts, skippedInput } from './input-starts.ts'
 import { checkExistingTopics, createTopics } from './output-topics.ts'
 import type { CreateStatement } from './parse.ts'
+import { outdatedReaders } from './readers.ts'
 import { valueSchemaOf } from './value-schema.ts'
 
 export interface Done {
@@ -62,15 +63,16 @@ export async function createQuery(
     await askBroker(context, 'sql.create', { name, config })
     return { message: `Created ${subject}.` }
   }
-  const warnings =
+  const skipped =
     (continued && (await unlessFailed(skippedInput(context, { ...continued, groupId: found!.groupId }, starts)))) ?? []
+  const warnings = [...skipped, ...(await outdatedReaders(context, name, columns))]
   await askBroker(context, 'sql.replace', { previous, config, keepState: continued !== undefined })
   if (continued !== undefined) return { message: `Replaced ${subject}. It continues where it was.`, warnings }
   const effect =
     kind === 'view'
       ? 'Its rows are deleted and computed again'
       : 'Its results are computed again, and follow the earlier ones in the topic'
-  return { message: `Replaced ${subject}. ${effect}.` }
+  return { message: `Replaced ${subject}. ${effect}.`, warnings }
 }
 
 function checkReplacing(

@@ -6,6 +6,7 @@ import { askBroker, type QueryStatus } from '../calls.ts'
 import { kindText, rejectedTopicOf } from '../query-config.ts'
 import { createQuery, type Done } from './create.ts'
 import { createText, type DropStatement, parseStatement } from './parse.ts'
+import { readersOf } from './readers.ts'
 
 export interface Listing {
   readonly columns: readonly Column[]
@@ -61,9 +62,7 @@ async function dropQuery(
   const actual = kindText(job.config.kind)
   if (job.config.kind !== kind)
     throw new SqlError('invalid', `${name} is a ${actual}. Use DROP ${actual.toUpperCase()} ${name}.`, namePosition)
-  const readers = (await askBroker(context, 'sql.queries', null)).filter(({ config }) =>
-    config.tables.some(({ topic }) => topic === name)
-  )
+  const readers = await readersOf(context, name)
   await askBroker(context, 'sql.drop', { name })
   const topics = `${name} and ${rejectedTopicOf(name)}`
   return {

@@ -1,0 +1,25 @@
+import type { ChildContext } from '@gregor/jobs'
+import type { Column } from '../../engine/database.ts'
+import { declaredColumns } from '../../tables/declared.ts'
+import { askBroker } from '../calls.ts'
+
+/** Returns the continuous queries that read a topic, each with the columns that it was created with. */
+export async function readersOf(context: ChildContext, topic: string) {
+  return (await askBroker(context, 'sql.queries', null)).flatMap(({ name, config }) =>
+    config.tables.filter((table) => table.topic === topic).map(({ columns }) => ({ name, columns }))
+  )
+}
+
+/** Returns a warning for each query that knows a column which the topic's new records lack, or have with another type. */
+export async function outdatedReaders(
+  context: ChildContext,
+  topic: string,
+  written: readonly Column[]
+): Promise<string[]> {
+  const types = new Map(declaredColumns(written).columns.map(({ name, type }) => [name, type]))
+  return (await readersOf(context, topic)).flatMap((reader) => {
+    const changed = reader.columns.filter(({ name, type }) => types.get(name) !== type).map(({ name }) => name)
+    if (changed.length === 0) return []
+    return `The query ${reader.name} reads ${topic}, in which these columns were removed or changed: ${changed.join(', ')}. If it uses them, replace it too.`
+  })
+}
