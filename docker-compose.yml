@@ -9,6 +9,9 @@
 #
 # `--profile standby` adds a cluster for the drill in docs/operate/failover-drill.md. Clients on the host connect to
 # 127.0.0.1:29192, and its console is at http://127.0.0.1:9664.
+#
+# `--profile postgres` adds a database for connectors, as in examples/database-to-lake. Its address is postgres:5432 for
+# the brokers, and 127.0.0.1:5432 for the host.
 x-broker: &broker
   image: gregor:local
   # The broker must not be PID 1, because the watchdog cannot kill PID 1 from inside the container.
@@ -25,6 +28,7 @@ services:
     ports: ['127.0.0.1:29092:29092', '127.0.0.1:9644:9644']
     volumes:
       - data-1:/var/lib/gregor
+      - files:/var/lib/gregor-files
       - ./deploy/docker/broker-1.properties:/etc/gregor/server.properties:ro
 
   gregor-2:
@@ -33,6 +37,7 @@ services:
     ports: ['127.0.0.1:29093:29093', '127.0.0.1:9645:9644']
     volumes:
       - data-2:/var/lib/gregor
+      - files:/var/lib/gregor-files
       - ./deploy/docker/broker-2.properties:/etc/gregor/server.properties:ro
 
   gregor-3:
@@ -41,6 +46,7 @@ services:
     ports: ['127.0.0.1:29094:29094', '127.0.0.1:9646:9644']
     volumes:
       - data-3:/var/lib/gregor
+      - files:/var/lib/gregor-files
       - ./deploy/docker/broker-3.properties:/etc/gregor/server.properties:ro
 
   secured-1:
@@ -106,6 +112,17 @@ services:
       - standby-3:/var/lib/gregor
       - ./deploy/docker/standby.properties:/etc/gregor/server.properties:ro
 
+  postgres:
+    profiles: [postgres]
+    image: postgres:15.14
+    restart: unless-stopped
+    # The Postgres source needs logical decoding.
+    command: [postgres, -c, wal_level=logical]
+    environment: { POSTGRES_USER: shop, POSTGRES_PASSWORD: example-password, POSTGRES_DB: shop }
+    ports: ['127.0.0.1:5432:5432']
+    volumes:
+      - postgres:/var/lib/postgresql/data
+
   prometheus:
     profiles: [observability]
     image: prom/prometheus:v3.5.0
@@ -137,10 +154,12 @@ volumes:
   data-1:
   data-2:
   data-3:
+  files:
   secured-1:
   secured-2:
   secured-3:
   standby-1:
   standby-2:
   standby-3:
+  postgres:
   metrics:

@@ -25,6 +25,7 @@
 //
 // These commands have their own options, which are described in scripts/bench/NAME/main.mjs:
 //   npm run bench -- kafka [--only NAME,…]  compares Gregor with Apache Kafka
+//   npm run bench -- connect [--only NAME]  measures the connectors, and compares the Postgres source with Debezium
 //   npm run bench -- link [--only NAME,…]   compares a link with MirrorMaker 2
 //   npm run bench -- scale [--only NAME]    measures how Gregor behaves as the load and the cluster grow
 //   npm run bench -- sql [--only NAME,…]    measures SQL over topics, and compares it with Flink

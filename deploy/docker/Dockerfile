@@ -5,7 +5,8 @@ FROM ${BASE}
 ENV NODE_ENV=production
 COPY deploy/docker/stage /opt/gregor
 RUN ln -s /opt/gregor/node_modules/.bin/gregor /usr/local/bin/gregor \
- && mkdir -p /var/lib/gregor /etc/gregor && chown -R 1000:1000 /var/lib/gregor
+ && mkdir -p /var/lib/gregor /var/lib/gregor-files /etc/gregor \
+ && chown -R 1000:1000 /var/lib/gregor /var/lib/gregor-files
 USER 1000:1000
 VOLUME /var/lib/gregor
 EXPOSE 9092 19092 9644

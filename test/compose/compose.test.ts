@@ -62,6 +62,21 @@ describe('docker-compose up', () => {
     expect(user.trim()).toBe('1000')
     expect((await run('docker', ['exec', container(1), 'touch', '/opt/gregor/x'])).code).not.toBe(0)
   }, 180_000)
+
+  test('connectors and SQL run on the read-only file system, and the brokers share their files', async () => {
+    const { docker, container } = cluster!
+    const shell = (id: number, script: string) =>
+      docker('exec', '--workdir', '/var/lib/gregor-files', container(id), 'sh', '-ec', script)
+    const create = (name: string, keys: string) => `gregor connectors create ${name} local.shared=true ${keys}`
+    await shell(1, "mkdir in out; printf 'n\\n20\\n22\\n' > in/numbers.csv")
+    await shell(2, create('numbers', 'connector.class=file-source directory=in format=csv topic=numbers'))
+    await shell(2, create('copy', 'connector.class=file-sink directory=out topics=numbers file.max.records=1'))
+    const copies = () => shell(3, "find out -name '*.json*' ! -name '.*' -exec cat {} +")
+    await until('both records are in files', async () => (await copies()).trim().split('\n').length === 2, 60_000)
+    expect(await shell(3, "gregor sql --format csv 'SELECT sum(n::INT) AS total FROM numbers'")).toMatch(
+      /^total\s+42\s*$/
+    )
+  }, 180_000)
 })
 
 test(

@@ -171,7 +171,9 @@ describe('a chain of queries', () => {
       await replace('item, cents')
       await run('CREATE STREAM dear AS FROM priced WHERE cents > 100')
       expect(await replace('item, cents, 1 AS added')).toEqual([])
-      expect(await replace('cents / 100 AS cents')).toEqual([expect.stringMatching(/^The query dear .*: item, cents\./)])
+      expect(await replace('cents / 100 AS cents')).toEqual([
+        expect.stringMatching(/^The query dear .*: item, cents\./)
+      ])
       await run('DROP STREAM dear')
       await run('DROP STREAM priced')
     },
@@ -421,7 +423,12 @@ test('a restore reports its progress up to the end of the state topic', async ()
   const database = await DuckDatabase.open()
   const percents: number[] = []
   const onProgress = (percent: number) => void percents.push(percent)
-  await restore({ ...context, call: async () => undefined }, database, { topic: 'saved', task: 0, state: [], onProgress })
+  await restore({ ...context, call: async () => undefined }, database, {
+    topic: 'saved',
+    task: 0,
+    state: [],
+    onProgress
+  })
   database.close()
   expect(percents[0]).toBeLessThan(100)
   expect(percents).toEqual(percents.toSorted((a, b) => a - b))

@@ -58,10 +58,7 @@ export class Stepper {
     const statements = [
       setTimes(-Infinity, -Infinity),
       ...this.#inputs.map(({ reset }) => reset),
-      ...state.flatMap((table) => [
-        emptyTable(table.name, table.columns),
-        emptyChangedKeys(table)
-      ])
+      ...state.flatMap((table) => [emptyTable(table.name, table.columns), emptyChangedKeys(table)])
     ]
     await this.#database.run(statements.join(';\n'))
   }
