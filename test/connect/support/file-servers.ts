@@ -31,9 +31,11 @@ export async function startFileServer(transport: TransportName, settings: readon
   const directory = join(home, 'files')
   mkdirSync(directory)
   const remove = (): void => rmSync(home, { recursive: true, force: true })
-  if (transport === 'local') return { directory, config: { directory, 'local.shared': 'true' }, stop: async () => remove() }
+  if (transport === 'local')
+    return { directory, config: { directory, 'local.shared': 'true' }, stop: async () => remove() }
   const port = await freePortRange(1)
-  const { command, config } = transport === 'sftp' ? sshd(home, port, settings) : vsftpd(home, port, transport, settings)
+  const { command, config } =
+    transport === 'sftp' ? sshd(home, port, settings) : vsftpd(home, port, transport, settings)
   const server = spawn(command[0], command.slice(1), { stdio: ['ignore', 'ignore', 'pipe'] })
   const exited = once(server, 'exit')
   let log = ''
@@ -41,7 +43,12 @@ export async function startFileServer(transport: TransportName, settings: readon
   await until(`${command[0]} listens`, () => {
     if (server.exitCode !== null) throw new Error(`${command[0]} exited with ${server.exitCode}: ${log}`)
     const socket = connect(port, '127.0.0.1')
-    return once(socket, 'connect').then(() => true, () => false).finally(() => socket.destroy())
+    return once(socket, 'connect')
+      .then(
+        () => true,
+        () => false
+      )
+      .finally(() => socket.destroy())
   })
   return {
     directory,
@@ -67,16 +74,25 @@ function sshd(home: string, port: number, settings: readonly string[]): Launch {
   if (uid === 0) mkdirSync('/run/sshd', { recursive: true })
   const file = written(home, 'sshd_config', [
     ...settings,
-    `ListenAddress 127.0.0.1:${port}`, `HostKey ${hostKey}`, `AuthorizedKeysFile ${userKey}.pub`, 'PidFile none',
-    'StrictModes no', 'PasswordAuthentication no', 'KbdInteractiveAuthentication no', 'DisableForwarding yes',
-    'Subsystem sftp internal-sftp', 'ForceCommand internal-sftp'
+    `ListenAddress 127.0.0.1:${port}`,
+    `HostKey ${hostKey}`,
+    `AuthorizedKeysFile ${userKey}.pub`,
+    'PidFile none',
+    'StrictModes no',
+    'PasswordAuthentication no',
+    'KbdInteractiveAuthentication no',
+    'DisableForwarding yes',
+    'Subsystem sftp internal-sftp',
+    'ForceCommand internal-sftp'
   ])
   return {
     command: ['/usr/sbin/sshd', '-D', '-e', '-f', file],
     config: {
       'connection.user': username,
       'sftp.private.key': readFileSync(userKey, 'utf8'),
-      'sftp.host.key.fingerprint': execFileSync('ssh-keygen', ['-l', '-f', hostKey], { encoding: 'utf8' }).split(' ')[1]!
+      'sftp.host.key.fingerprint': execFileSync('ssh-keygen', ['-l', '-f', hostKey], { encoding: 'utf8' }).split(
+        ' '
+      )[1]!
     }
   }
 }
@@ -85,15 +101,31 @@ function sshd(home: string, port: number, settings: readonly string[]): Launch {
 function vsftpd(home: string, port: number, transport: TransportName, settings: readonly string[]): Launch {
   const password = 'ftp-test-password'
   const config: Record<string, string> = { 'connection.user': 'anonymous', 'connection.password': password }
-  const enabled = ['listen', 'run_as_launching_user', 'anonymous_enable', 'write_enable', 'anon_upload_enable',
-    'anon_mkdir_write_enable', 'anon_other_write_enable', 'secure_email_list_enable']
+  const enabled = [
+    'listen',
+    'run_as_launching_user',
+    'anonymous_enable',
+    'write_enable',
+    'anon_upload_enable',
+    'anon_mkdir_write_enable',
+    'anon_other_write_enable',
+    'secure_email_list_enable'
+  ]
   const lines = [
-    'listen_address=127.0.0.1', `listen_port=${port}`, `anon_root=${home}`, `email_password_file=${written(home, 'passwords', [password])}`,
-    'anon_world_readable_only=NO', 'seccomp_sandbox=NO', 'delay_failed_login=0'
+    'listen_address=127.0.0.1',
+    `listen_port=${port}`,
+    `anon_root=${home}`,
+    `email_password_file=${written(home, 'passwords', [password])}`,
+    'anon_world_readable_only=NO',
+    'seccomp_sandbox=NO',
+    'delay_failed_login=0'
   ]
   if (transport !== 'ftp') {
     const authority = new CertificateAuthority()
-    lines.push(`rsa_cert_file=${written(home, 'server.pem', [readFileSync(authority.issue('/CN=ftp', { hosts: 'IP:127.0.0.1' }).file, 'utf8')])}`, 'ssl_ciphers=HIGH')
+    lines.push(
+      `rsa_cert_file=${written(home, 'server.pem', [readFileSync(authority.issue('/CN=ftp', { hosts: 'IP:127.0.0.1' }).file, 'utf8')])}`,
+      'ssl_ciphers=HIGH'
+    )
     config['ftps.ca.certificates'] = readFileSync(authority.file, 'utf8')
     authority.remove()
     enabled.push('ssl_enable', 'allow_anon_ssl', 'force_anon_logins_ssl', 'force_anon_data_ssl')
