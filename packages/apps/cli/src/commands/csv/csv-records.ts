@@ -1,17 +1,18 @@
 import type { ClientContext } from '@gregor/client'
+import { CsvProblem, fieldNamed, type Layout, layoutOf, parseRows, type RowText, SAMPLE_ROWS } from '@gregor/schemas/csv'
+import { CommandError } from '../../errors.ts'
 import { headersOf, type LineForm, type LineRecord } from '../produce/record-lines.ts'
-import { fieldNamed } from './columns.ts'
-import { type Layout, layoutOf } from './layout.ts'
 import { RowConverter, type RowOptions } from './row-converter.ts'
-import { parseRows, RowJoiner, type RowText } from './rows.ts'
+import { RowJoiner } from './row-joiner.ts'
 
 export type CsvOptions = Omit<RowOptions, 'outlines' | 'nullValue'>
 
 type Context = Pick<ClientContext, 'clock' | 'pause' | 'remark'>
 
-/** The layout is detected in this many rows, or in the rows that have arrived when the input becomes idle. */
-const SAMPLE_ROWS = 100
+/** If the input is idle for this long, the layout is detected in the rows that have arrived. */
 const IDLE_MS = 1000
+
+const flags = { headerLine: '--header-line', separator: '--separator', columns: '--columns', ignoreColumn: '--ignore-column', decimalMark: '--decimal-mark', readAsJson: 'omit --lines csv' }
 
 /** Converts each row to a record whose value is a JSON object. Only one block of the input is in memory at a time. */
 export async function* csvRecords(
@@ -19,6 +20,14 @@ export async function* csvRecords(
   blocks: AsyncIterable<readonly Buffer[]>,
   options: RowOptions & LineForm
 ): AsyncGenerator<readonly LineRecord[]> {
+  try {
+    yield* recordsOf(context, blocks, options)
+  } catch (error) {
+    throw error instanceof CsvProblem ? new CommandError(error.describe(flags)) : error
+  }
+}
+
+async function* recordsOf(context: Context, blocks: AsyncIterable<readonly Buffer[]>, options: RowOptions & LineForm): AsyncGenerator<readonly LineRecord[]> {
   let table: { readonly layout: Layout; readonly converter: RowConverter } | undefined
   for await (const rows of withSampleFirst(context, rowsOf(blocks, options.headerLine ?? 1))) {
     if (table === undefined) {

@@ -1,6 +1,4 @@
-import { isUtf8 } from 'node:buffer'
-import { printable } from '@gregor/base/format'
-import { inUtf8, splitLines } from '@gregor/client'
+import { containerOf, inUtf8, splitLines, unmarkedUtf16, wordInWindows1252 } from '@gregor/client'
 import { CommandError } from '../../errors.ts'
 
 export interface InputForm {
@@ -70,19 +68,13 @@ function returnReplacer(): (chunk: Buffer) => Buffer {
   }
 }
 
-const signatures: readonly (readonly [hex: string, problem: string])[] = [
-  ['504b0304', 'the input is a workbook (.xlsx or .ods) or a ZIP file; save the sheet as "CSV UTF-8"'],
-  ['d0cf11e0', 'the input is an Excel workbook (.xls); save the sheet as "CSV UTF-8"'],
-  ['1f8b08', 'the input is compressed with gzip; pipe it through gunzip']
-]
-
 /** Text lines may contain any bytes, so they only cause a remark. */
 function checkFormat(start: Buffer, { lines, remark }: Reading): void {
-  const hex = start.toString('hex', 0, 32)
-  const utf16 = /^(?:(?!00)..00){3}/.test(hex) ? 'utf-16le' : /^(?:00(?!00)..){3}/.test(hex) ? 'utf-16be' : undefined
+  const utf16 = unmarkedUtf16(start)
+  const format = containerOf(start)
   const problem =
     utf16 === undefined
-      ? signatures.find(([signature]) => hex.startsWith(signature))?.[1]
+      ? format && `the input is ${format.name}; ${format.isWorkbook ? 'save the sheet as "CSV UTF-8"' : 'pipe it through gunzip'}`
       : `the input looks like UTF-16 without a byte-order mark; if it is, add --encoding ${utf16}`
   if (problem === undefined) return
   if (lines !== 'text') throw new CommandError(problem)
@@ -91,9 +83,5 @@ function checkFormat(start: Buffer, { lines, remark }: Reading): void {
 
 /** Shows how Windows-1252 would read the line, so that the user can see whether that is the right encoding. */
 export function encodingAdvice(line: Buffer): string {
-  const words = line.toString('latin1').match(/[a-z]{0,20}[\u0080-\u00ff][a-z\u0080-\u00ff]{0,20}/gi) ?? []
-  const bytes = words.map((word) => Buffer.from(word, 'latin1')).find((word) => !isUtf8(word))
-  // Without `stream`, some versions of Node decode Windows-1252 as ISO 8859-1.
-  const word = printable(new TextDecoder('windows-1252').decode(bytes, { stream: true }))
-  return `if "${word}" is spelled correctly, add --encoding windows-1252, and otherwise name the right encoding`
+  return `if "${wordInWindows1252(line)}" is spelled correctly, add --encoding windows-1252, and otherwise name the right encoding`
 }

@@ -1,6 +1,6 @@
 import { err, ok, type Result } from '@gregor/base'
 import { parseTime } from '@gregor/base/format'
-import type { TimeKind } from '@gregor/schemas/engine'
+import type { TimeKind } from '../value-outline.ts'
 
 const DAY_MS = 86_400_000
 const fractionDigits = { millis: 3, micros: 6, nanos: 9 }

@@ -1,5 +1,5 @@
-import type { FieldOutline, ValueOutline } from '@gregor/schemas/engine'
-import { CommandError } from '../../errors.ts'
+import type { FieldOutline, ValueOutline } from '../value-outline.ts'
+import { CsvProblem } from './problem.ts'
 import { type CellType, textType } from './cells.ts'
 import type { Layout } from './layout.ts'
 
@@ -47,12 +47,12 @@ const quoted = (names: readonly string[]): string => names.map((name) => JSON.st
 /** Decides what each column becomes. Throws rather than drop a column that the user did not exclude. */
 export function columnsOf({ names, headerLine }: Layout, options: ColumnOptions): Columns {
   const { keyColumn, ignoreColumn = [], outlines } = options
-  const header = headerLine === 0 ? '--columns' : `the header in line ${headerLine}`
+  const header = headerLine === 0 ? '<columns>' : `the header in line ${headerLine}`
   const all = names.map((title, index) => ({ title, index })).filter(({ title }) => title !== '')
   const named = (name: string) => {
     const found = matching(name, all, ({ title }) => [title])
     if (found !== undefined) return found
-    throw new CommandError(`${header} has no column ${quoted([name])}; it has ${quoted(all.map(({ title }) => title))}`)
+    throw new CsvProblem(`${header} has no column ${quoted([name])}; it has ${quoted(all.map(({ title }) => title))}`)
   }
   const key = keyColumn === undefined ? undefined : named(keyColumn)
   const ignored = new Set(ignoreColumn.map((name) => named(name).title))
@@ -62,7 +62,7 @@ export function columnsOf({ names, headerLine }: Layout, options: ColumnOptions)
   const used = all.filter((column) => !ignored.has(column.title) && !isKeyOnly(column))
   const value = valueColumns(used, outline, header)
   const repeated = value.find((column, at) => value.findIndex(({ field }) => field === column.field) < at)
-  if (repeated !== undefined) throw new CommandError(`${header} has the column ${quoted([repeated.field!])} twice`)
+  if (repeated !== undefined) throw new CsvProblem(`${header} has the column ${quoted([repeated.field!])} twice`)
   return { key: key && keyOf(key, outlines.key), value }
 }
 
@@ -73,7 +73,7 @@ function valueColumns(columns: readonly Named[], outline: ValueOutline | undefin
   const { fields, kinds, allowsOtherFields } = outline
   if (fields === undefined) {
     if (columns.length === 1) return [{ ...columns[0]!, kinds, isOptional: false, field: undefined }]
-    throw new CommandError(
+    throw new CsvProblem(
       `the schema describes a single value, but ${header} has ${columns.length} columns for the value`
     )
   }
@@ -81,13 +81,13 @@ function valueColumns(columns: readonly Named[], outline: ValueOutline | undefin
     const field = fieldNamed(column.title, outline)
     if (field !== undefined) return { ...column, kinds: field.kinds, isOptional: field.isOptional, field: field.name }
     if (allowsOtherFields) return { ...column, ...textType, field: column.title }
-    throw new CommandError(
-      `${header} has the column ${quoted([column.title])}, but the schema has only ${quoted(fields.map(({ name }) => name))}; rename the column, or omit it with --ignore-column`
+    throw new CsvProblem(
+      `${header} has the column ${quoted([column.title])}, but the schema has only ${quoted(fields.map(({ name }) => name))}; rename the column, or omit it with <ignoreColumn>`
     )
   })
   const missing = fields.filter(({ name, isOptional }) => !isOptional && !typed.some(({ field }) => field === name))
   if (missing.length === 0) return typed
-  throw new CommandError(
+  throw new CsvProblem(
     `${header} has no column for ${quoted(missing.map(({ name }) => name))}, which the schema requires`
   )
 }

@@ -1,4 +1,4 @@
-import { CommandError } from '../../errors.ts'
+import { CsvProblem } from './problem.ts'
 import { cellsOf, filledCount, isNumeric, parseRows, type Row, type RowText } from './rows.ts'
 
 export interface LayoutOptions {
@@ -15,6 +15,9 @@ export interface Layout {
   /** Whether text above the header is skipped although the user did not ask for that. */
   readonly hasTitle?: boolean
 }
+
+/** The layout is detected in this many rows. */
+export const SAMPLE_ROWS = 100
 
 const separators = [',', ';', '\t', '|']
 /** Excel reads the separator from such a first line. */
@@ -38,7 +41,7 @@ export function layoutOf(
   if (options.headerLine !== undefined) {
     const [header] = parseRows(texts.slice(0, 1), separator)
     if (header?.line !== firstLine || filledCount(header.cells) === 0)
-      throw new CommandError(`line ${firstLine} has no column names; check --header-line`)
+      throw new CsvProblem(`line ${firstLine} has no column names; check <headerLine>`)
     return { separator, names: header.cells, headerLine: firstLine }
   }
   // A title may contain stray quotes, because it was not necessarily written by a CSV writer.
@@ -83,8 +86,8 @@ function separatorOf(rows: readonly RowText[]): string {
   const best = Math.max(...scores)
   const [chosen, rival] = separators.filter((_, at) => scores[at] === best)
   if (best === 0 || rival === undefined) return chosen!
-  throw new CommandError(
-    `the cells could be separated by ${JSON.stringify(chosen)} or by ${JSON.stringify(rival)}; choose one with --separator`
+  throw new CsvProblem(
+    `the cells could be separated by ${JSON.stringify(chosen)} or by ${JSON.stringify(rival)}; choose one with <separator>`
   )
 }
 
@@ -103,16 +106,16 @@ function headerByShape(rows: readonly Row[], filled: readonly Row[]): Row {
   const isLikeData = widths.slice(at + 1).every((width) => width === 1)
   const isPadded = top.cells.length > 1 && top.cells[0] !== ''
   if (!isLikeData && (widest > 2 || followsGap(header) || isPadded)) return header
-  throw new CommandError(
-    `the header could be line ${top.line}, with one column, or line ${header.line}; choose one with --header-line, or name the separator with --separator`
+  throw new CsvProblem(
+    `the header could be line ${top.line}, with one column, or line ${header.line}; choose one with <headerLine>, or name the separator with <separator>`
   )
 }
 
 function checkHeader({ line, cells: names }: Row, [first, ...others]: readonly Row[], matchesSchema: boolean): void {
   const value = matchesSchema ? undefined : names.find((name) => isNumeric(name) || /^\S+@\S+\.\w+$|:$/.test(name))
   if (value !== undefined) {
-    throw new CommandError(
-      `line ${line} does not look like a header, because it contains ${JSON.stringify(value)}; name the columns with --columns, or the header's line with --header-line`
+    throw new CsvProblem(
+      `line ${line} does not look like a header, because it contains ${JSON.stringify(value)}; name the columns with <columns>, or the header's line with <headerLine>`
     )
   }
   if (first === undefined || others.length === 0 || first.cells.some(isNumeric)) return
@@ -120,7 +123,7 @@ function checkHeader({ line, cells: names }: Row, [first, ...others]: readonly R
     (cell, at) => cell !== '' && others.every(({ cells }) => isNumeric(cells[at] ?? ''))
   )
   if (column < 0) return
-  throw new CommandError(
-    `line ${first.line} looks like units or a second header, because it has ${JSON.stringify(first.cells[column])} above a column of numbers; remove that line, or add --header-line ${first.line} if it is the header, or --header-line ${line} if it is data`
+  throw new CsvProblem(
+    `line ${first.line} looks like units or a second header, because it has ${JSON.stringify(first.cells[column])} above a column of numbers; remove that line, or add <headerLine> ${first.line} if it is the header, or <headerLine> ${line} if it is data`
   )
 }

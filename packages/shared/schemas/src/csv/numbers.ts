@@ -28,6 +28,10 @@ export class NumberReader {
     this.#mark = mark
   }
 
+  get mark(): DecimalMark | undefined {
+    return this.#mark
+  }
+
   get knowsMark(): boolean {
     return this.#mark !== undefined
   }
@@ -48,6 +52,6 @@ export class NumberReader {
     if (number === undefined)
       return err(other === undefined ? 'is not a number' : `is not a number in a file that has a decimal ${mark}`)
     if (this.knowsMark || other === undefined || other === number) return ok(number)
-    return err(`could be ${number} or ${other}; add --decimal-mark point or --decimal-mark comma`)
+    return err(`could be ${number} or ${other}; add <decimalMark> point or <decimalMark> comma`)
   }
 }

@@ -1,6 +1,7 @@
 import { err, ok, type Result } from '@gregor/base'
-import type { FieldOutline, ValueKind } from '@gregor/schemas/engine'
+import type { FieldOutline, ValueKind } from '../value-outline.ts'
 import type { NumberReader } from './numbers.ts'
+import { CsvProblem } from './problem.ts'
 import { timeJson } from './times.ts'
 
 export type CellType = Pick<FieldOutline, 'kinds' | 'isOptional'>
@@ -60,4 +61,10 @@ function isJson(text: string): boolean {
   } catch {
     return false
   }
+}
+
+/** `reason` is an error of `cellJson`. */
+export function cellProblem(line: number, title: string, cell: string, reason: string): CsvProblem {
+  const shown = cell === '' ? 'the cell' : JSON.stringify(cell.slice(0, 60))
+  return new CsvProblem(`line ${line}, column ${JSON.stringify(title)}: ${shown} ${reason}`)
 }
