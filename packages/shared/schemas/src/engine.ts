@@ -1,6 +1,7 @@
 // These functions compile client-supplied schemas and run the regular expressions in them. A broker must call these
 // functions only in a `BoundedWorker`.
 export { ByteReader as AvroReader } from './avro/binary.ts'
+export { decodeNextAvro } from './avro/decode.ts'
 export { encodeAvro } from './avro/encode.ts'
 export type { AvroType } from './avro/model.ts'
 export { parseAvro } from './avro/parse.ts'

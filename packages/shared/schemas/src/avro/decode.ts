@@ -14,10 +14,13 @@ import { printTime, timeUnitOf } from './times.ts'
 /** Converts bytes directly to Avro's JSON encoding, which preserves the precision of longs and the order of maps. */
 export function decodeAvro(type: AvroType, bytes: Uint8Array, options: DecodeOptions): string {
   const input = new ByteReader(bytes)
-  const text = new Decoder(input, options).value(type, 0)
+  const text = decodeNextAvro(type, input, options)
   if (input.left > 0) payloadMismatch('The data is longer than its schema describes.')
   return text
 }
+
+export const decodeNextAvro = (type: AvroType, input: ByteReader, options: DecodeOptions): string =>
+  new Decoder(input, options).value(type, 0)
 
 class Decoder {
   readonly #input: ByteReader

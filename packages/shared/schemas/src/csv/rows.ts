@@ -33,7 +33,9 @@ export function splitRows(rows: readonly RowText[], separator: string): (string[
   const together = all?.length === quoted.length ? all : []
   let at = 0
   return rows.map((row) =>
-    row === quoted[at] ? (together[at++] ?? cellsOf(row, separator)) : row.text.split(separator).map((cell) => cell.trim())
+    row === quoted[at]
+      ? (together[at++] ?? cellsOf(row, separator))
+      : row.text.split(separator).map((cell) => cell.trim())
   )
 }
 

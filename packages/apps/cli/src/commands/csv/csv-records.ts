@@ -1,5 +1,13 @@
 import type { ClientContext } from '@gregor/client'
-import { CsvProblem, fieldNamed, type Layout, layoutOf, parseRows, type RowText, SAMPLE_ROWS } from '@gregor/schemas/csv'
+import {
+  CsvProblem,
+  fieldNamed,
+  type Layout,
+  layoutOf,
+  parseRows,
+  type RowText,
+  SAMPLE_ROWS
+} from '@gregor/schemas/csv'
 import { CommandError } from '../../errors.ts'
 import { headersOf, type LineForm, type LineRecord } from '../produce/record-lines.ts'
 import { RowConverter, type RowOptions } from './row-converter.ts'
@@ -12,7 +20,14 @@ type Context = Pick<ClientContext, 'clock' | 'pause' | 'remark'>
 /** If the input is idle for this long, the layout is detected in the rows that have arrived. */
 const IDLE_MS = 1000
 
-const flags = { headerLine: '--header-line', separator: '--separator', columns: '--columns', ignoreColumn: '--ignore-column', decimalMark: '--decimal-mark', readAsJson: 'omit --lines csv' }
+const flags = {
+  headerLine: '--header-line',
+  separator: '--separator',
+  columns: '--columns',
+  ignoreColumn: '--ignore-column',
+  decimalMark: '--decimal-mark',
+  readAsJson: 'omit --lines csv'
+}
 
 /** Converts each row to a record whose value is a JSON object. Only one block of the input is in memory at a time. */
 export async function* csvRecords(
@@ -27,7 +42,11 @@ export async function* csvRecords(
   }
 }
 
-async function* recordsOf(context: Context, blocks: AsyncIterable<readonly Buffer[]>, options: RowOptions & LineForm): AsyncGenerator<readonly LineRecord[]> {
+async function* recordsOf(
+  context: Context,
+  blocks: AsyncIterable<readonly Buffer[]>,
+  options: RowOptions & LineForm
+): AsyncGenerator<readonly LineRecord[]> {
   let table: { readonly layout: Layout; readonly converter: RowConverter } | undefined
   for await (const rows of withSampleFirst(context, rowsOf(blocks, options.headerLine ?? 1))) {
     if (table === undefined) {

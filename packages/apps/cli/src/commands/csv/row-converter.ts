@@ -1,4 +1,19 @@
-import { cellJson, cellProblem, type Column, type ColumnOptions, type Columns, columnsOf, type DecimalMark, filledCount, isNumberType, type Layout, type LayoutOptions, NumberReader, type Row, RowChecker } from '@gregor/schemas/csv'
+import {
+  cellJson,
+  cellProblem,
+  type Column,
+  type ColumnOptions,
+  type Columns,
+  columnsOf,
+  type DecimalMark,
+  filledCount,
+  isNumberType,
+  type Layout,
+  type LayoutOptions,
+  NumberReader,
+  type Row,
+  RowChecker
+} from '@gregor/schemas/csv'
 
 export interface RowOptions extends LayoutOptions, ColumnOptions {
   readonly decimalMark?: DecimalMark

@@ -74,7 +74,8 @@ function checkFormat(start: Buffer, { lines, remark }: Reading): void {
   const format = containerOf(start)
   const problem =
     utf16 === undefined
-      ? format && `the input is ${format.name}; ${format.isWorkbook ? 'save the sheet as "CSV UTF-8"' : 'pipe it through gunzip'}`
+      ? format &&
+        `the input is ${format.name}; ${format.isWorkbook ? 'save the sheet as "CSV UTF-8"' : 'pipe it through gunzip'}`
       : `the input looks like UTF-16 without a byte-order mark; if it is, add --encoding ${utf16}`
   if (problem === undefined) return
   if (lines !== 'text') throw new CommandError(problem)

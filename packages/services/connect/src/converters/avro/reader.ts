@@ -1,5 +1,5 @@
-import { isJsonObject, type Json, JsonNumber, type JsonObject, type SchemaSource } from '@gregor/schemas'
-import { attempt, AvroReader, type AvroType, encodeAvro, parseAvro } from '@gregor/schemas/engine'
+import { isJsonObject, type Json, JsonNumber, type JsonObject, parseJson, type SchemaSource } from '@gregor/schemas'
+import { attempt, AvroReader, type AvroType, decodeNextAvro, encodeAvro, parseAvro } from '@gregor/schemas/engine'
 import { logicalTypes, RecordError, type Schema, type Value } from '../../kit/index.ts'
 import { expansionLimit, type FormatOptions, type FormatReader, NoConnectSchema } from '../registry/format.ts'
 import { NAMESPACE, PRECISION, PRECISION_DEFAULT } from './schema.ts'
@@ -48,6 +48,23 @@ export function avroReader(source: SchemaSource, options: FormatOptions): Format
   }
 }
 
+/** Maps the schema of a container file, in which values follow each other without a length. */
+export function avroFileValues(text: string): { readonly schema: Schema | null; readonly read: Read } {
+  const { root } = parseAvro({ type: 'AVRO', text, references: [] }, false)
+  try {
+    return new AvroMapper({ isNative: true }).map(root)
+  } catch (error) {
+    if (!(error instanceof NoConnectSchema)) throw error
+    return {
+      schema: null,
+      read(input) {
+        const json = parseJson(decodeNextAvro(root, input, { unions: 'plain', typed: true }))
+        return json.ok ? json.value : invalid(json.error)
+      }
+    }
+  }
+}
+
 function readBlocks(input: AvroReader, readItem: () => unknown): void {
   let itemsLeft = input.left + EMPTY_ITEMS_MAX
   for (let count = input.count(); count !== 0; count = input.count()) {
@@ -59,10 +76,10 @@ function readBlocks(input: AvroReader, readItem: () => unknown): void {
 }
 
 class AvroMapper {
-  readonly #options: FormatOptions
+  readonly #options: Pick<FormatOptions, 'isNative'>
   readonly #limited = expansionLimit()
 
-  constructor(options: FormatOptions) {
+  constructor(options: Pick<FormatOptions, 'isNative'>) {
     this.#options = options
   }
 

@@ -1,0 +1,32 @@
+import type { Position } from '../../formats/read/reader.ts'
+import type { SourceOffset } from '../../kit/index.ts'
+import type { FileVersion } from '../../transports/index.ts'
+
+/** How far one version of a file has been read. A `failed` file has a dead letter, and waits until it changes. */
+export interface Progress extends FileVersion, Position {
+  readonly state: 'reading' | 'done' | 'failed'
+}
+
+export const isSameVersion = (a: FileVersion | undefined, b: FileVersion): boolean =>
+  a?.size === b.size && a.modifiedMs === b.modifiedMs
+
+export const offsetOf = (file: string, progress: Progress | undefined): SourceOffset => ({
+  partition: { file },
+  offset: progress === undefined ? null : { ...progress }
+})
+
+/** Offsets are checked, because users can alter them through the API. */
+export function progressOf({ partition: { file }, offset }: SourceOffset): [string, Progress] {
+  const { state, decimalMark, ...fields } = offset ?? {}
+  const numbers = Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, Number(value)]))
+  const isValid =
+    ['reading', 'done', 'failed'].includes(String(state)) &&
+    Object.values(numbers).every(Number.isSafeInteger) &&
+    ['size', 'modifiedMs', 'byte', 'line'].every((name) => name in numbers)
+  if (typeof file !== 'string' || !isValid)
+    throw new Error(
+      `The offset of the file ${String(file)} is malformed. It needs state, size, modifiedMs, byte and line. Stop the connector, and correct or remove that offset.`
+    )
+  const mark = (decimalMark === 'point' || decimalMark === 'comma') && { decimalMark }
+  return [file, { ...numbers, ...mark, state } as Progress]
+}

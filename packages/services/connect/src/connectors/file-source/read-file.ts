@@ -1,0 +1,96 @@
+import { type FileReader, type FileRow, fileStart, type Position, UnreadableFile } from '../../formats/read/reader.ts'
+import { type ConnectRecord, DataLossError, RecordError, type TaskContext } from '../../kit/index.ts'
+import type { FileEntry, Transport } from '../../transports/index.ts'
+import { isSameVersion, type Progress } from './progress.ts'
+import { recordMaker } from './records.ts'
+import { FileChanged, StableFile } from './stable-file.ts'
+
+export interface Step {
+  readonly records: readonly ConnectRecord[]
+  readonly progress: Progress
+}
+
+export interface Reading {
+  readonly context: TaskContext
+  readonly transport: Transport
+  readonly reader: FileReader
+}
+
+export const noBytes = new Uint8Array()
+
+/** Yields the records of a file. If the file changes, it ends early, and the caller waits until the file is stable. */
+export async function* readFile(
+  { context, transport, reader }: Reading,
+  entry: FileEntry,
+  earlier: Progress | undefined
+): AsyncGenerator<Step> {
+  const { name, size, modifiedMs } = entry
+  const file = new StableFile(transport, entry)
+  const recordOf = recordMaker(context.config, name)
+  let position = fileStart
+  const step = (records: readonly ConnectRecord[], state: Progress['state']): Step => ({
+    records,
+    progress: { ...position, size, modifiedMs, state }
+  })
+
+  async function* stepsOf(rows: readonly FileRow[]): AsyncGenerator<Step> {
+    let records: ConnectRecord[] = []
+    for (const row of rows) {
+      const record = 'problem' in row ? row : recordOf(row)
+      if ('problem' in record) {
+        if (records.length > 0) yield step(records, 'reading')
+        records = []
+        const place = `${name}, line ${row.line}`
+        await context.reject(
+          { place, bytes: record.bytes },
+          new RecordError(
+            `${name}: ${record.problem.startsWith('line ') ? '' : `line ${row.line}: `}${record.problem}.`
+          )
+        )
+      } else records.push(record)
+      position = row.next
+      if ('problem' in record) yield step([], 'reading')
+    }
+    if (records.length > 0) yield step(records, 'reading')
+  }
+
+  try {
+    if (earlier !== undefined) position = await startOf(context, file, entry, earlier)
+    for await (const rows of reader(file, position)) {
+      if (context.stopping.aborted) return
+      if (rows.length === 0) continue
+      await file.check()
+      yield* stepsOf(rows)
+    }
+    await file.check()
+    yield step([], 'done')
+  } catch (error) {
+    // A file that changes or disappears during a transfer can cause any error.
+    if (error instanceof FileChanged || !isSameVersion(await transport.stat(name).catch(() => entry), entry)) return
+    if (!(error instanceof UnreadableFile)) throw error
+    const rest = position.line > 0 ? ` after line ${position.line}` : ''
+    await context.reject(
+      { place: name, bytes: noBytes },
+      new RecordError(`The file ${name} cannot be read${rest}: ${error.message}.`)
+    )
+    yield step([], 'failed')
+  }
+}
+
+async function startOf(context: TaskContext, file: StableFile, entry: FileEntry, earlier: Progress): Promise<Position> {
+  if (isSameVersion(earlier, entry)) return earlier
+  // If finished files are removed, the same content under the same name is a new delivery.
+  const isDelivery =
+    earlier.state === 'done' && earlier.size === entry.size && context.config.string('after.read') !== 'leave'
+  if (isDelivery || earlier.line === 0) return fileStart
+  if (await file.continues(earlier)) return earlier
+  if (earlier.state !== 'reading') return fileStart
+  await file.check()
+  await context.reject(
+    { place: entry.name, bytes: noBytes },
+    new DataLossError(
+      `The file ${entry.name} was replaced after its first ${earlier.line} lines had been read, so the rest of the earlier file is lost. To read the new file from its start, stop the connector and remove the offset of that file.`
+    )
+  )
+  return fileStart
+}

@@ -1,0 +1,19 @@
+import type { BadRow, GoodRow } from '../../formats/read/reader.ts'
+import type { Config, ConnectRecord } from '../../kit/index.ts'
+import { fieldOf, plainJson } from '../../values/index.ts'
+
+/** Returns a function that turns the rows of one file into records. */
+export function recordMaker(config: Config, file: string): (row: GoodRow) => ConnectRecord | BadRow {
+  const topic = config.string('topic')
+  const keyField = config.optional('key.field') || undefined
+  const nameHeader = { key: 'file.name', value: Buffer.from(file) }
+  return ({ schema, value, line, next }) => {
+    const key = keyField === undefined ? { schema: null, value: null } : fieldOf(schema, value, keyField)
+    if (key === undefined) {
+      const problem = `it has no field ${JSON.stringify(keyField)}, which key.field names`
+      return { line, next, problem, bytes: Buffer.from(plainJson(schema, value)) }
+    }
+    const headers = [nameHeader, { key: 'file.line', value: Buffer.from(String(line)) }]
+    return { topic, keySchema: key.schema, key: key.value, valueSchema: schema, value, headers }
+  }
+}

@@ -1,0 +1,157 @@
+import { asError, compilePattern, type Pattern } from '@gregor/base'
+import { DataLossError, type SourceBatch, type SourceOffset } from '../../kit/index.ts'
+import type { FileEntry } from '../../transports/index.ts'
+import { isSameVersion, offsetOf, type Progress, progressOf } from './progress.ts'
+import { noBytes, type Reading, readFile } from './read-file.ts'
+
+/** The names under which editors, browsers and transfer programs write a file before they rename it. */
+const unfinishedName = /^\.|^~\$|\.(?:tmp|part|filepart|partial|crdownload)$/i
+/** A share that is briefly unmounted lists no files. Forgetting them at once would read them all again. */
+const FORGET_AFTER_MS = 600_000
+const FILES_PER_COMMIT = 200
+const NAMES_SHOWN = 5
+
+/** Lists a directory repeatedly, reads the files that have stopped changing, and removes them after the commit. */
+export class Watcher {
+  readonly #reading: Reading
+  readonly #afterRead: string
+  readonly #matches: Pattern
+  /** The positions that were yielded. They are all committed whenever files are removed. */
+  readonly #progress: Map<string, Progress>
+  #listed = new Map<string, FileEntry>()
+  #missingSinceMs = new Map<string, number>()
+  #cleanUpError: string | null = null
+
+  constructor(reading: Reading, offsets: readonly SourceOffset[]) {
+    const { config } = reading.context
+    this.#reading = reading
+    this.#afterRead = config.string('after.read')
+    this.#matches = compilePattern(config.string('file.pattern')) as Pattern
+    this.#progress = new Map(offsets.filter(({ offset }) => offset !== null).map(progressOf))
+  }
+
+  async *batches(): AsyncGenerator<SourceBatch> {
+    const { context, transport } = this.#reading
+    while (!context.stopping.aborted) {
+      const previous = this.#listed
+      const isWanted = (name: string): boolean => !unfinishedName.test(name) && this.#matches(name)
+      const { files, skipped } = await transport.list((name) => this.#progress.has(name) || isWanted(name))
+      this.#listed = new Map(files.map((file) => [file.name, file]))
+      const wanted = files.filter(({ name }) => isWanted(name))
+      this.#cleanUpError = null
+      yield* this.#forgetMissing()
+      yield* this.#cleanUp(wanted)
+      this.#report(wanted, skipped)
+      // An upload often starts by creating an empty file.
+      const ready = wanted.filter(
+        (file) => file.size > 0 && isSameVersion(previous.get(file.name), file) && this.#stateOf(file) === 'reading'
+      )
+      const rank = ({ name }: FileEntry): number => (this.#progress.get(name)?.state === 'reading' ? 0 : 1)
+      ready.sort((a, b) => rank(a) - rank(b) || a.modifiedMs - b.modifiedMs || (a.name < b.name ? -1 : 1))
+      for (let at = 0; at < ready.length && !context.stopping.aborted; at += FILES_PER_COMMIT) {
+        yield* this.#read(ready.slice(at, at + FILES_PER_COMMIT))
+        this.#report(wanted, skipped)
+      }
+      await context.pause(context.config.number('poll.interval.ms'))
+    }
+  }
+
+  #stateOf(file: FileEntry): Progress['state'] {
+    const progress = this.#progress.get(file.name)
+    return isSameVersion(progress, file) ? progress!.state : 'reading'
+  }
+
+  #set(name: string, progress: Progress | undefined): SourceOffset {
+    if (progress === undefined) this.#progress.delete(name)
+    else this.#progress.set(name, progress)
+    return offsetOf(name, progress)
+  }
+
+  async *#read(files: readonly FileEntry[]): AsyncGenerator<SourceBatch> {
+    const { stopping } = this.#reading.context
+    for (const file of files) {
+      if (stopping.aborted) return
+      for await (const { records, progress } of readFile(this.#reading, file, this.#progress.get(file.name)))
+        yield { records, offsets: [this.#set(file.name, progress)] }
+    }
+    let wake!: () => void
+    const committed = new Promise<void>((resolve) => (wake = resolve))
+    stopping.addEventListener('abort', wake)
+    try {
+      yield { records: [], offsets: [], onCommitted: wake }
+      if (!stopping.aborted) await committed
+    } finally {
+      stopping.removeEventListener('abort', wake)
+    }
+    yield* this.#cleanUp(files)
+  }
+
+  /** A file that cannot be removed keeps its position, so it is not read again. The next listing tries again. */
+  async *#cleanUp(files: readonly FileEntry[]): AsyncGenerator<SourceBatch> {
+    if (this.#afterRead === 'leave') return
+    const { context, transport } = this.#reading
+    const offsets: SourceOffset[] = []
+    for (const file of files.filter((other) => this.#stateOf(other) === 'done')) {
+      if (context.stopping.aborted) break
+      try {
+        if (!isSameVersion(await transport.stat(file.name), file)) continue
+        await (this.#afterRead === 'delete' ? transport.remove(file.name) : this.#move(file))
+        this.#listed.delete(file.name)
+        offsets.push(this.#set(file.name, undefined))
+      } catch (error) {
+        this.#cleanUpError = `${file.name} was read, but cannot be removed: ${asError(error).message}`
+        // If the server is down, every further file would wait for the timeout.
+        await transport.stat(file.name)
+      }
+    }
+    if (offsets.length > 0) yield { records: [], offsets }
+  }
+
+  /** An earlier file with the same name is never replaced. */
+  async #move({ name }: FileEntry): Promise<void> {
+    const { context, transport } = this.#reading
+    const directory = context.config.string('move.directory')
+    const numbered = name.replace(/(?:\.[^.]*)?$/, (extension) => `.${Math.floor(context.clock.wallMs())}${extension}`)
+    for (const target of [name, numbered]) if (await transport.rename(name, `${directory}/${target}`)) return
+    throw new Error(`${directory}/${numbered} exists.`)
+  }
+
+  async *#forgetMissing(): AsyncGenerator<SourceBatch> {
+    const { context } = this.#reading
+    const nowMs = context.clock.monotonicMs()
+    const earlier = this.#missingSinceMs
+    this.#missingSinceMs = new Map()
+    for (const [name, { state, line }] of this.#progress) {
+      if (this.#listed.has(name)) continue
+      const sinceMs = earlier.get(name) ?? nowMs
+      this.#missingSinceMs.set(name, sinceMs)
+      if (state === 'reading') {
+        // A program that replaces a file may delete it first.
+        if (!earlier.has(name)) continue
+        await context.reject(
+          { place: name, bytes: noBytes },
+          new DataLossError(
+            `The file ${name} disappeared after its first ${line} lines had been read. Put it back, or stop the connector and remove the offset of that file to continue without the rest.`
+          )
+        )
+      } else if (this.#afterRead === 'leave' && nowMs - sinceMs < FORGET_AFTER_MS) continue
+      yield { records: [], offsets: [this.#set(name, undefined)] }
+    }
+  }
+
+  #report(files: readonly FileEntry[], skipped: readonly string[]): void {
+    const shown = (names: readonly string[]): string | null =>
+      names.length === 0
+        ? null
+        : `${JSON.stringify(names.slice(0, NAMES_SHOWN)).slice(1, -1)}${names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : ''}`
+    const present = files.filter(({ name }) => this.#listed.has(name))
+    const namesIn = (state: Progress['state']): string[] =>
+      present.filter((file) => this.#stateOf(file) === state).map(({ name }) => name)
+    this.#reading.context.report({
+      waitingFiles: namesIn('reading').length,
+      unreadableFiles: shown(namesIn('failed')),
+      skippedFiles: shown(skipped),
+      cleanUpError: this.#cleanUpError
+    })
+  }
+}

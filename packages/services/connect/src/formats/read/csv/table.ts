@@ -1,0 +1,154 @@
+import {
+  cellJson,
+  cellProblem,
+  type Column,
+  columnsOf,
+  CsvProblem,
+  type DecimalMark,
+  fieldNamed,
+  filledCount,
+  isNumberType,
+  type Layout,
+  layoutOf,
+  type LayoutOptions,
+  NumberReader,
+  quoteProblem,
+  type Row,
+  RowChecker,
+  splitRows
+} from '@gregor/schemas/csv'
+import type { ValueOutline } from '@gregor/schemas/engine'
+import type { StructSchema, Value } from '../../../kit/index.ts'
+import type { Line, TextOptions } from '../lines.ts'
+import { type FileRow, UnreadableFile } from '../reader.ts'
+import { type ColumnType, stringType } from './column-types.ts'
+
+export interface CsvOptions extends LayoutOptions, TextOptions {
+  readonly types: ReadonlyMap<string, ColumnType>
+  readonly decimalMark: DecimalMark | undefined
+}
+
+const keyNames = {
+  headerLine: 'csv.header.line',
+  separator: 'csv.separator',
+  columns: 'csv.columns',
+  ignoreColumn: 'a transform',
+  decimalMark: 'csv.decimal.mark',
+  readAsJson: 'read it with format=jsonl'
+}
+
+function describe(error: unknown): string {
+  if (!(error instanceof CsvProblem)) throw error
+  return error.describe(keyNames).replaceAll(/\badd (csv\.[a-z.]+) /g, 'set $1 to ')
+}
+
+/** Finds the header in the first rows of a file. Returns undefined if all rows are empty. */
+export function tableOf(
+  sample: readonly Line[],
+  options: CsvOptions,
+  mark: DecimalMark | undefined
+): Table | undefined {
+  const fields = Array.from(options.types, ([name, { kind }]) => ({
+    name,
+    aliases: [],
+    kinds: [kind],
+    isOptional: true
+  }))
+  const outline: ValueOutline = { kinds: ['structure'], fields, allowsOtherFields: true }
+  const { columns, headerLine } = options
+  try {
+    // The given names replace the header if the file has one.
+    const given = columns && headerLine !== undefined ? { ...options, headerLine: headerLine + 1 } : options
+    const layout = layoutOf(sample, given, (name) => fieldNamed(name, outline) !== undefined)
+    const problem = sample.find(
+      (row) => row.problem !== undefined && (layout === undefined || row.line === layout.headerLine)
+    )
+    if (problem !== undefined) throw new UnreadableFile(problem.problem)
+    return layout && new Table(layout, columnsOf(layout, { outlines: { value: outline } }).value, sample, options, mark)
+  } catch (error) {
+    // A line that is too long has no text, so the layout would be misjudged without it.
+    const cause =
+      error instanceof CsvProblem ? sample.find(({ text, problem }) => text === '' && problem)?.problem : undefined
+    throw error instanceof UnreadableFile ? error : new UnreadableFile(cause ?? describe(error))
+  }
+}
+
+/** Converts the rows below a header to structs. */
+export class Table {
+  readonly layout: Layout
+  readonly #columns: readonly (Column & { readonly type: ColumnType })[]
+  readonly #schema: StructSchema
+  readonly #checker: RowChecker
+  readonly #numbers: NumberReader
+
+  constructor(
+    layout: Layout,
+    columns: readonly Column[],
+    sample: readonly Line[],
+    options: CsvOptions,
+    mark: DecimalMark | undefined
+  ) {
+    const absent = [...options.types.keys()].find((name) => !columns.some(({ field }) => field === name))
+    if (absent !== undefined)
+      throw new UnreadableFile(
+        `it has no column ${JSON.stringify(absent)}, which csv.column.types names; it has ${JSON.stringify(layout.names)}`
+      )
+    this.layout = layout
+    this.#columns = columns.map((column) => ({ ...column, type: options.types.get(column.field!) ?? stringType }))
+    this.#schema = {
+      type: 'struct',
+      optional: false,
+      fields: this.#columns.map(({ field, type }) => ({ name: field!, schema: type.schema }))
+    }
+    this.#checker = new RowChecker(layout, options)
+    this.#numbers = new NumberReader(layout.separator, options.decimalMark ?? mark)
+    // A task that continues in the middle of a file must compare rows with the same first row as its predecessor.
+    this.convert(sample, false)
+  }
+
+  /** `held` is a last row that looks like totals. It is data if more rows follow, so the caller passes it again. */
+  convert(lines: readonly Line[], isEnd: boolean): { readonly rows: FileRow[]; readonly held: Line[] } {
+    const below = lines.filter(({ line }) => line > this.layout.headerLine)
+    const split = splitRows(below, this.layout.separator)
+    const filled = below
+      .map((source, at) => ({ source, line: source.line, cells: split[at] }))
+      .filter(({ source, cells }) => source.problem !== undefined || cells === undefined || filledCount(cells) > 0)
+    for (const { index } of this.#columns.filter(isNumberType))
+      for (const { cells } of this.#numbers.knowsMark ? [] : filled) this.#numbers.learnFrom(cells?.[index] ?? '')
+    const last = filled.at(-1)
+    const total =
+      last?.cells && last.source.problem === undefined && this.#checker.isTotal(last as Row) ? filled.pop() : undefined
+    const rows = filled.map(({ source, cells }) => this.#rowOf(source, cells))
+    if (total === undefined || !isEnd) return { rows, held: total ? [total.source] : [] }
+    return {
+      rows: [...rows, { ...total.source, problem: describe(this.#checker.totalProblem(total as Row)) }],
+      held: []
+    }
+  }
+
+  #rowOf(source: Line, cells: readonly string[] | undefined): FileRow {
+    const { line, bytes, problem } = source
+    const decimalMark = this.#numbers.mark
+    const next = decimalMark === undefined ? source.next : { ...source.next, decimalMark }
+    if (problem !== undefined) return { line, next, bytes, problem }
+    try {
+      if (cells === undefined) throw quoteProblem(source)
+      this.#checker.check({ line, cells })
+      return { line, next, schema: this.#schema, value: this.#valueOf({ line, cells }) }
+    } catch (error) {
+      return { line, next, bytes, problem: describe(error) }
+    }
+  }
+
+  #valueOf({ line, cells }: Row): Value[] {
+    return this.#columns.map((column) => {
+      const cell = cells[column.index]!
+      if (column.type === stringType) return cell
+      if (cell === '') return null
+      const json = cellJson(cell, column, this.#numbers)
+      const value = json.ok ? column.type.valueOf(json.value!) : json
+      if (!value.ok) throw cellProblem(line, column.title, cell, value.error)
+      return value.value
+    })
+  }
+}

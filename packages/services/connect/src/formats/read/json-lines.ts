@@ -1,0 +1,22 @@
+import { parseJson } from '@gregor/schemas'
+import { type Line, linesOf, type TextOptions } from './lines.ts'
+import { type FileReader, type FileRow, UnreadableFile } from './reader.ts'
+
+/** Each line that is not blank is one value without a schema. */
+export const jsonLinesReader = (options: TextOptions): FileReader =>
+  async function* (file, from) {
+    for await (const lines of linesOf(file, from, options))
+      yield lines.filter(({ text, problem }) => problem !== undefined || text.trim() !== '').map(rowOf)
+  }
+
+function rowOf({ line, text, bytes, problem, next }: Line): FileRow {
+  if (problem !== undefined) return { line, next, bytes, problem }
+  const json = parseJson(text)
+  if (json.ok) return { line, next, schema: null, value: json.value }
+  // Some lines of an indented document are valid JSON, and would become records.
+  if (line === 1 && /^\s*(?:\[\s*\{?|\{)\s*$/.test(text))
+    throw new UnreadableFile(
+      "it is a JSON document with several lines; write one value per line, for example with `jq -c '.[]'`"
+    )
+  return { line, next, bytes, problem: `line ${line} is not JSON: ${json.error}` }
+}

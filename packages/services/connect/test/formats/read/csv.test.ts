@@ -1,0 +1,144 @@
+import { describe, expect, test } from '@jest/globals'
+import { readBytes } from '../../support/read-bytes.ts'
+
+const typed = { format: 'csv', 'csv.column.types': 'amount:decimal(2)' }
+const textsOf = async (content: string | Buffer, given: Record<string, string> = {}) =>
+  (await readBytes(content, { format: 'csv', ...given })).texts
+const containing = (text: string) => expect.stringContaining(text)
+
+const clean = 'zip,name,amount\n01234,Müller €,1234.50\n7,"two\nlines, ""quoted""",0.25\n8,上Ċ,\n'
+const semicolons = 'zip;name;amount\n01234;Müller €;1234,50\n7;"two\nlines, ""quoted""";0,25\n8;上Ċ;\n'
+const expected = [
+  '{"zip":"01234","name":"Müller €","amount":1234.50}',
+  '{"zip":"7","name":"two\\nlines, \\"quoted\\"","amount":0.25}',
+  '{"zip":"8","name":"上Ċ","amount":null}'
+]
+const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le')
+
+describe.each<[string, string | Buffer, Record<string, string>?]>([
+  ['quoted line breaks and leading zeros', clean],
+  ['no line break at its end', clean.trimEnd()],
+  ['semicolons and decimal commas', semicolons],
+  ['tabs', semicolons.replaceAll(';', '\t')],
+  ['a configured separator', semicolons.replaceAll(';', '^'), { 'csv.separator': '^' }],
+  ['commas between thousands', clean.replace('1234.50', '"1,234.50"')],
+  ['points between thousands', semicolons.replace('1234,50', '1.234,50')],
+  ['no-break spaces between thousands', semicolons.replace('1234,50', '1\u00a0234,50')],
+  ['a byte order mark', `\ufeff${clean}`, { 'file.encoding': 'windows-1252' }],
+  ['UTF-16LE', utf16(`\ufeff${clean.replaceAll('\n', '\r\n')}`)],
+  ['UTF-16BE', utf16(`\ufeff${clean}`).swap16()],
+  ['UTF-16 without a mark', utf16(clean), { 'file.encoding': 'utf-16le' }],
+  ['a sep= line', `sep=;\n${semicolons}`],
+  ['a title', `Orders of May\n\n${clean}`],
+  ['a padded title', `Orders;;\n${semicolons}`],
+  ['empty rows', `\n\n${clean.replace('\n7', '\n\n  \n7')}\n\n`],
+  ['rows of only separators', `;;\n${semicolons.replace('\n7', '\n;;\n7')};;\n`],
+  ['CRLF', clean.replaceAll('\n', '\r\n')],
+  ['CR', clean.replaceAll('\n', '\r')],
+  ['trailing separators', clean.replaceAll(/(?<!two)\n/g, ',\n')],
+  ['no header', clean.replace(/.*\n/, ''), { 'csv.columns': 'zip,name,amount' }],
+  [
+    'a header that is replaced',
+    clean.replace(/.*\n/, ',a,a\n'),
+    { 'csv.columns': 'zip,name,amount', 'csv.header.line': '1' }
+  ]
+])('a file with %s', (_form, content, given = {}) => {
+  test('gives the same records as a clean file, also when it is continued after any row', async () => {
+    const config = { ...typed, ...given }
+    const { rows, texts } = await readBytes(content, config)
+    expect(texts).toEqual(expected)
+    expect((await readBytes(content, config, undefined, 1)).rows).toEqual(rows)
+    for (const [at, { next }] of rows.entries())
+      expect((await readBytes(content, config, next, 3)).rows).toEqual(rows.slice(at + 1))
+  })
+})
+
+test('Windows-1252 is read if it is configured, and is otherwise named as the likely cause', async () => {
+  const content = Buffer.from('name,unit\nM\u00fcller,\u0080\n', 'latin1')
+  expect(await textsOf(content, { 'file.encoding': 'windows-1252' })).toEqual(['{"name":"Müller","unit":"€"}'])
+  expect(await textsOf(content)).toEqual([
+    containing('if "Müller" is spelled correctly, set file.encoding=windows-1252')
+  ])
+})
+
+test('a byte that is not UTF-8 rejects only its row, also late in a large file', async () => {
+  const texts = await textsOf(Buffer.from(`a,b\n${`x,${'y'.repeat(200)}\n`.repeat(3000)}caf\u00e9,z\nx,y\n`, 'latin1'))
+  expect(texts.slice(3000)).toEqual([containing('line 3002 is not UTF-8'), '{"a":"x","b":"y"}'])
+})
+
+test.each<[string, string | Buffer, string]>([
+  ['duplicate column names', 'a,b,a\n1,2,3\n', 'has the column "a" twice'],
+  ['no header', '1,2,3\n4,5,6\n', 'name the columns with csv.columns'],
+  ['an ambiguous separator', 'a,b;c\nd,e;f\n', 'choose one with csv.separator'],
+  ['a header that is not UTF-8', Buffer.from('Gr\u00f6\u00dfe,b\nx,y\n', 'latin1'), 'line 1 is not UTF-8'],
+  ['UTF-16 without a mark', utf16('a,b\nx,y\n'), 'set file.encoding=utf-16le'],
+  ['the format of a workbook', 'PK\u0003\u0004rest', 'save the sheet as "CSV UTF-8"']
+])('a file with %s is unreadable, and the message names the cause', async (_form, content, cause) => {
+  const texts = await textsOf(content)
+  expect(texts).toEqual([containing(cause)])
+  expect(texts[0]).toMatch(/^unreadable/)
+})
+
+test.each([
+  ['too many cells', 'x,1,2,3', 'line 3 has 4 cells'],
+  ['too few cells', 'x', 'line 3 has 1 cell'],
+  ['a value below an empty header', 'x,1,y', 'column 3, which has no name'],
+  ['a stray quote', '5" disk,1,', 'line 3 has a quote that is misplaced'],
+  ['text in a column of numbers', 'x,n/a,', 'line 3, column "amount": "n/a" is not a number'],
+  ['too many decimal places', 'x,0.125,', 'has more than 2 decimal places'],
+  ['the header', 'name,amount,', 'line 3 repeats the header'],
+  ['too many bytes', `${'x'.repeat(500)},1,`, 'line 3 is longer than line.max.bytes (100)']
+])('a row with %s is rejected, and the rows around it are read', async (_form, row, cause) => {
+  const content = `name,amount,\na,1,\n${row}\r\nb,2,\n`
+  for (const chunkBytes of [1, 7, 1000]) {
+    const { texts, rows } = await readBytes(content, { ...typed, 'line.max.bytes': '100' }, undefined, chunkBytes)
+    expect(texts).toEqual(['{"name":"a","amount":1.00}', containing(cause), '{"name":"b","amount":2.00}'])
+    expect(rows[2]!.next).toMatchObject({ byte: content.length, line: 4 })
+  }
+})
+
+test('a quote that is never closed is reported with its line, after the rows before it', async () => {
+  expect(await textsOf('a,b\nx,y\n"open,y\nx,y\n')).toEqual([
+    '{"a":"x","b":"y"}',
+    'unreadable: line 3 has a quote that is never closed'
+  ])
+})
+
+test('a row of totals is rejected only at the end of the file', async () => {
+  const { texts } = await readBytes('name,amount\nTotal,1\nb,2\nTotal,3\n\n', typed, undefined, 1)
+  expect(texts).toEqual([
+    '{"name":"Total","amount":1.00}',
+    '{"name":"b","amount":2.00}',
+    containing('line 4 looks like a row of totals')
+  ])
+})
+
+test('a number with two readings is rejected until the decimal mark is known', async () => {
+  const content = 'name;amount\na;1.230\n'
+  expect(await textsOf(content, typed)).toEqual([containing('could be 1.230 or 1230; set csv.decimal.mark to point')])
+  expect(await textsOf(content, { ...typed, 'csv.decimal.mark': 'comma' })).toEqual(['{"name":"a","amount":1230.00}'])
+})
+
+test('a position keeps the decimal mark that a late row has shown', async () => {
+  const content = `name;amount\n${'a;1\n'.repeat(200)}b;2,5\nc;1.230\n`
+  const { rows } = await readBytes(content, typed)
+  expect((await readBytes(content, typed, rows[200]!.next)).texts).toEqual(['{"name":"c","amount":1230.00}'])
+})
+
+test('typed columns are matched loosely by name, and keep all digits', async () => {
+  const given = { 'csv.column.types': 'order_id:integer,ok:boolean,rate:double,day:date,at:timestamp,time:time' }
+  const header = 'Order ID,ok,rate,day,at,time\n'
+  expect(
+    await textsOf(
+      `${header}9007199254740993,TRUE,0.5,2026-01-31,2026-01-31 14:30:00+01:00,9:05\n${'9'.repeat(19)},,,,,\n1,,,01/02/2026,,\n`,
+      given
+    )
+  ).toEqual([
+    expect.stringMatching(
+      /^\{"order_id":9007199254740993,"ok":true,"rate":0.5,"day":"2026-01-31","at":"2026-01-31T13:30:00Z?","time":"09:05:00"\}$/
+    ),
+    containing('does not fit in 64 bits'),
+    containing('is not a date in the form 2026-01-31')
+  ])
+  expect(await textsOf('a,b\nx,y\n', given)).toEqual([containing('it has no column "order_id"')])
+})
