@@ -493,6 +493,15 @@ groups:
           description: 'Run gregor jobs describe to see the error.'
           runbook_url: docs/runbooks/job-fails.md
 
+      - alert: GregorSlotGrows
+        expr: max by (cluster, job, namespace, name) (gregor_connector_slot_retained_bytes) / 2 ^ 30 > 4
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The replication slot of connector {{ $labels.name }} retains more than 4 GiB'
+          description: "PostgreSQL's disk fills up unless the slot advances."
+          runbook_url: docs/runbooks/slot-grows.md
+
   - name: certificates
     rules:
       - alert: GregorCertificateExpires

@@ -270,8 +270,16 @@ const cases: Readonly<Partial<Record<ConditionId, Case>>> = {
   },
   'job-fails': {
     at: (n) => {
-      const job = { name: 'totals', state: n ? 'failed' : 'running', restarts: n, error: n ? 'No permission.' : null }
+      const job = { name: 'totals', state: n ? 'failed' : 'running', restarts: n, error: n ? 'No permission.' : null, details: {} }
       return [gauge('gregor_job_failing', n, 'name="totals"'), { jobs: { value: [job as unknown as JobStatus] } }]
+    }
+  },
+  'slot-grows': {
+    values: [4 * 2 ** 30, 5 * 2 ** 30],
+    at: (bytes) => {
+      const job = { name: 'shop', state: 'running', details: { slotRetainedBytes: bytes } }
+      const series = gauge('gregor_connector_slot_retained_bytes', bytes, 'name="shop"')
+      return [series, { jobs: { value: [job as unknown as JobStatus] } }]
     }
   },
   'certificate-expires': {

@@ -19,5 +19,11 @@ export const jobMetrics = defineMetrics({
     type: 'gauge',
     help: "The resident memory of the job's process",
     labels: ['name']
+  },
+  slot: {
+    name: 'gregor_connector_slot_retained_bytes',
+    type: 'gauge',
+    help: "The log that PostgreSQL retains for a Postgres source's replication slot. Only a running task measures it",
+    labels: ['name']
   }
 })

@@ -1,6 +1,7 @@
 import { count } from '@gregor/base/format'
 import type { JobStatus } from '../jobs/status.ts'
 import { type CheckResult, notChecked, type Observation } from './check.ts'
+import { conditions } from './conditions.ts'
 import type { Facts } from './facts.ts'
 
 /** A job that is far behind is reported through its group, as `group-behind`. */
@@ -8,6 +9,7 @@ export function checkJobs({ jobs }: Facts): CheckResult | undefined {
   if (jobs?.failure !== undefined) return notChecked(jobs.failure)
   if (jobs === undefined || jobs.value.length === 0) return undefined
   const observations = jobs.value.filter(({ state }) => state === 'failed' || state === 'unknown').map(observationOf)
+  observations.push(...jobs.value.flatMap(slotObservations))
   const running = jobs.value.filter(({ state }) => state === 'running').length
   return { summary: `${running} of ${count(jobs.value.length, 'job')} running`, observations }
 }
@@ -25,4 +27,18 @@ function observationOf({ name, kind, state, restarts, error }: JobStatus): Obser
     todo: `run \`gregor ${noun}s describe ${name}\` and remove the cause; the ${noun} is started again automatically`,
     subjects: [noun === 'connector' ? { type: 'connector', connector: name } : { type: 'jobs' }]
   }
+}
+
+function slotObservations({ name, details }: JobStatus): Observation[] {
+  const gibibytes = Number(details['slotRetainedBytes'] ?? 0) / 2 ** 30
+  if (gibibytes <= conditions['slot-grows'].threshold) return []
+  return [
+    {
+      condition: 'slot-grows',
+      key: name,
+      title: `the replication slot of connector ${name} retains ${gibibytes.toFixed(1)} GiB in PostgreSQL`,
+      todo: `run \`gregor connectors describe ${name}\`, and look for long transactions in the database`,
+      subjects: [{ type: 'connector', connector: name }]
+    }
+  ]
 }

@@ -24,11 +24,13 @@ export class JobGauges {
   #report(): void {
     const { metrics } = this.#ports.node
     for (const name of this.#reported) for (const metric of Object.values(jobMetrics)) metrics.remove(metric, { name })
-    this.#reported = this.#assignments().map(({ job: { name, id }, status: { state, memoryBytes } }) => {
+    this.#reported = this.#assignments().map(({ job: { name, id }, status: { state, memoryBytes, details } }) => {
       const lag = this.#lags.get(id) ?? null
       metrics.gauge(jobMetrics.failing, { name }).set(Number(state === 'failed' || state === 'unknown'))
       metrics.gauge(jobMetrics.memory, { name }).set(memoryBytes ?? 0)
       if (lag !== null) metrics.gauge(jobMetrics.lag, { name }).set(lag)
+      const retained = details['slotRetainedBytes']
+      if (typeof retained === 'number') metrics.gauge(jobMetrics.slot, { name }).set(retained)
       return name
     })
   }

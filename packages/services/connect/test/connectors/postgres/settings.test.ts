@@ -1,0 +1,34 @@
+import { expect, test } from '@jest/globals'
+import { checkConfig } from '../../../src/config/index.ts'
+
+const required = {
+  name: 'shop',
+  'connector.class': 'io.debezium.connector.postgresql.PostgresConnector',
+  'database.hostname': 'db',
+  'database.dbname': 'shop',
+  'database.user': 'reader',
+  'topic.prefix': 'shop',
+  'schema.include.list': 'public'
+}
+const check = (more: Record<string, string>) => checkConfig(new Map(Object.entries({ ...required, ...more })))
+
+test.each([
+  ['plugin.name', 'decoderbufs'],
+  ['snapshot.mode', 'always'],
+  ['time.precision.mode', 'nanoseconds'],
+  ['message.key.columns', 'public.orders:code'],
+  ['provide.transaction.metadata', 'true'],
+  ['slot.name', "it's"],
+  ['publication.name', 'a,b'],
+  ['topic.prefix', 'my shop'],
+  ['skipped.operations', 'r'],
+  ['table.include.list', 'public.('],
+  ['table.include.list', '\\Qpublic.orders\\E'],
+  ['schema.exclude.list', 'audit']
+])('rejects %s=%s by name', (key, value) => {
+  expect(check({ [key]: value })).toEqual([{ key, message: expect.any(String) }])
+})
+
+test('only warns about a key that tunes Debezium', () => {
+  expect(check({ 'max.batch.size': '100' })).toMatchObject([{ key: 'max.batch.size', isWarning: true }])
+})

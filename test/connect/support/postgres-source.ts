@@ -1,0 +1,92 @@
+import { postgresPlugins } from '../../../packages/services/connect/src/connectors/postgres/plugins.ts'
+import { postgresSource } from '../../../packages/services/connect/src/connectors/postgres/source.ts'
+import type { ConnectRecord, SourceBatch, SourceOffset } from '../../../packages/services/connect/src/kit/index.ts'
+import { plainJson } from '../../../packages/services/connect/src/values/index.ts'
+import { until } from '../../support/until.ts'
+import { type ContextOptions, type TestContext, testContext } from './context.ts'
+import type { TestPostgres } from './postgres.ts'
+
+export type Settings = Readonly<Record<string, string>>
+type Row = Record<string, unknown>
+
+export interface Envelope {
+  readonly op: string
+  readonly before: Row | null
+  readonly after: Row | null
+  readonly source: Row
+}
+
+export const debeziumClass = 'io.debezium.connector.postgresql.PostgresConnector'
+
+export const loginOf = ({ host, port, user, password }: TestPostgres, database: string): Settings => ({
+  'database.hostname': host,
+  'database.port': String(port),
+  'database.user': user,
+  'database.password': password,
+  'database.dbname': database
+})
+
+export const sourceContext = (settings: Settings, options?: ContextOptions): TestContext =>
+  testContext(postgresPlugins.find(({ name }) => name === (settings['connector.class'] ?? 'postgres-source'))!, settings, options)
+
+export interface RunOptions extends ContextOptions {
+  readonly offsets?: readonly SourceOffset[]
+  /** If this returns true, the batch is not committed and the task ends, as in a crash. */
+  readonly crashesAt?: (batch: SourceBatch, run: SourceRun) => boolean | Promise<boolean>
+}
+
+/** Runs the Postgres source without a broker, and commits each batch at once. */
+export class SourceRun {
+  readonly context: TestContext
+  readonly records: ConnectRecord[] = []
+  offsets: readonly SourceOffset[]
+  /** Resolves with the task's error, if it had one. */
+  readonly ended: Promise<Error | undefined>
+  #failure: Error | undefined
+
+  constructor(settings: Settings, options: RunOptions = {}) {
+    this.context = sourceContext(settings, options)
+    this.offsets = options.offsets ?? []
+    this.ended = this.#run(options).then(
+      () => undefined,
+      (error: Error) => (this.#failure = error)
+    )
+  }
+
+  async #run({ crashesAt }: RunOptions): Promise<void> {
+    for await (const batch of postgresSource.read(this.context, this.offsets)) {
+      if (await crashesAt?.(batch, this)) return
+      this.records.push(...batch.records)
+      if (batch.offsets.length > 0) this.offsets = batch.offsets
+      await batch.onCommitted?.()
+    }
+  }
+
+  get values(): (Envelope | null)[] {
+    return this.records.map(({ valueSchema, value }) => JSON.parse(plainJson(valueSchema, value)) as Envelope | null)
+  }
+
+  async until(what: string, condition: () => unknown): Promise<this> {
+    await until(what, () => {
+      if (this.#failure) throw this.#failure
+      return condition()
+    })
+    return this
+  }
+
+  streaming(): Promise<this> {
+    return this.until('the source streams', () => this.context.details['phase'] === 'streaming')
+  }
+
+  /** Waits for the records, and returns each as its operation and its row, such as `c 1,Ada`. */
+  async changes(count: number): Promise<string[]> {
+    await this.until(`the source has ${count} records`, () => this.records.length >= count)
+    return this.values.map((value) => value ? `${value.op} ${Object.values(value.after ?? value.before ?? {}).join(',')}` : 'tombstone')
+  }
+
+  async stop(): Promise<readonly SourceOffset[]> {
+    this.context.stop()
+    await this.ended
+    return this.offsets
+  }
+}
