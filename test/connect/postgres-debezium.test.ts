@@ -74,6 +74,15 @@ const changes = [
   "CREATE TABLE later (id int PRIMARY KEY, word text); INSERT INTO later VALUES (1, 'the last change')"
 ]
 
+const deliberateDifferences = [
+  // Debezium writes other numbers for infinity in a snapshot than in a change. Gregor writes those of the change.
+  /^singles [23]\.value\.payload\.after\.(?:date_49|timestamp_50) /,
+  // Debezium loses the value of a `name` column in a change.
+  /\.payload\.after\.name_40 /,
+  // Debezium writes null for an unchanged large `bytea` in Base64, which would overwrite the value in a sink.
+  /^large 2\.value\.payload\.after\.bytes = (?:null|"__debezium_unavailable_value")$/
+]
+
 /** Parses JSON, and keeps long integers as text. */
 const parse = (json: string | null) =>
   json === null ? null : JSON.parse(json.replaceAll(/"(?:[^"\\]|\\.)*"|-?[\d.eE+-]{16,}/g, (token) => /^-?\d+$/.test(token) ? `"${token}"` : token))
@@ -132,12 +141,12 @@ test("writes the same keys, values and schemas as Debezium, in each mode", async
     await untilAllHave('the last change')
   } finally {
     await stop()
-    if (process.env['DUMP']) (await import('node:fs')).writeFileSync('/tmp/pgdbz/dump.json', JSON.stringify({ lines: topics.map((topic) => [topic, linesOf(records.get(topic)!)]), theirs: (await worker.request('GET', '/connectors?expand=status')).body, ours: await gregor.ok('GET /connectors?expand=status') }))
   }
   for (const mode of Object.keys(modes)) {
     const [theirs, ours] = [new Set(linesOf(records.get(`theirs_${mode}`)!)), new Set(linesOf(records.get(`ours_${mode}`)!))]
-    const [missing, extra] = [[...theirs].filter((line) => !ours.has(line)), [...ours].filter((line) => !theirs.has(line))]
-    expect({ mode, missing: missing.slice(0, 20), extra: extra.slice(0, 20) }).toEqual({ mode, missing: [], extra: [] })
+    const only = (lines: Set<string>, others: Set<string>) =>
+      [...lines].filter((line) => !others.has(line) && !deliberateDifferences.some((pattern) => pattern.test(line))).slice(0, 20)
+    expect({ mode, missing: only(theirs, ours), extra: only(ours, theirs) }).toEqual({ mode, missing: [], extra: [] })
     await askWorker('DELETE', `/connectors/theirs_${mode}`)
     await gregor.ok(`DELETE /connectors/ours_${mode}`)
   }

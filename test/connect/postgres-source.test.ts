@@ -186,6 +186,27 @@ describe('the slot', () => {
     expect(await start({ 'snapshot.mode': 'when_needed' }, { offsets }).changes(1)).toEqual(['r 1,a'])
   })
 
+  test('that PostgreSQL has invalidated stops the task', async () => {
+    const offsets = await prepare()
+    await untilSlotsAreFree()
+    const limit = (size: number) => sql(`ALTER SYSTEM SET max_slot_wal_keep_size = ${size}`).then(() => sql('SELECT pg_reload_conf()'))
+    await limit(0)
+    await until('the slot is lost', async () => {
+      const [slot] = await sql('SELECT txid_current(), pg_switch_wal(); CHECKPOINT; SELECT wal_status FROM pg_replication_slots')
+      return slot!['wal_status'] === 'lost'
+    }).finally(() => limit(-1))
+    expect((await start({}, { offsets }).ended)!.message).toContain('was invalidated')
+    await start().streaming()
+  })
+
+  test('can be read if it is older than its publication', async () => {
+    await sql("SELECT pg_create_logical_replication_slot('gregor_shop', 'pgoutput')")
+    await sql("INSERT INTO items VALUES (1, 'a')")
+    const run = await start().streaming()
+    await sql("INSERT INTO items VALUES (2, 'b')")
+    expect(await run.changes(2)).toEqual(['r 1,a', 'c 2,b'])
+  })
+
   test('is taken from a predecessor, but not from another connector', async () => {
     const predecessor = await start().streaming()
     const successor = await start({}, { offsets: predecessor.offsets }).streaming()
@@ -207,14 +228,14 @@ describe('the slot', () => {
 
 describe('tables', () => {
   test('that are created later are published and read, including the writes of an open transaction', async () => {
-    const offsets = await prepare()
+    const run = await start().streaming()
     await sql('CREATE TABLE later (id int PRIMARY KEY); INSERT INTO later VALUES (1); CREATE TABLE keyless (n int)')
     const writer = await postgres.connect()
     await writer.query('BEGIN; INSERT INTO later VALUES (2)')
-    const run = start({}, { offsets })
+    Object.assign(run.context.clock, { monotonicMs: () => performance.now() + 60_000 })
     await until('the table is published', async () => (await published()).includes('later'))
     await writer.query('COMMIT').finally(() => writer.end())
-    await run.streaming()
+    await run.changes(2)
     await sql('INSERT INTO later VALUES (3)')
     expect(await run.changes(3)).toEqual(['r 1', 'r 2', 'c 3'])
     expect(run.context.details['skippedTables']).toContain('public.keyless has no replica identity')

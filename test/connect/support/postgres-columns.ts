@@ -116,7 +116,6 @@ export const createSampleTables = `
 const rowOf = (index: number) => `(DEFAULT, ${singles.map((samples) => literal(samples[index])).join(', ')})`
 const arrays = scalars.map(([type, ...values]) => `ARRAY[${values.map(literal).join(', ')}${type === 'mood' || type === 'ltree' ? '' : ', NULL'}]::${type}[]`)
 
-export const SAMPLE_ROWS = 12
 export const insertSampleRows = `
   INSERT INTO singles VALUES ${[1, 2, 3, 4, 5].map(rowOf).join(', ')};
   INSERT INTO required VALUES ${rowOf(1)};

@@ -6,7 +6,7 @@ import { Monitor } from './monitor.ts'
 import { offsetsOf, type Position } from './position.ts'
 import { abridged, planTables, publish, type TablePlan } from './publication.ts'
 import { publicationNameOf, slotNameOf } from './settings.ts'
-import { createSlot, dropSlot, freeSlot, lossOf, readSlot } from './slot.ts'
+import { createSlot, dropSlot, freeSlot, lossOf, readSlot, type Slot } from './slot.ts'
 import { readSnapshot } from './snapshot.ts'
 
 /** While the chosen tables are quiet, the position is committed this often so that the slot can advance. */
@@ -76,11 +76,11 @@ export class Capture {
   ): AsyncGenerator<SourceBatch, Position> {
     const { config } = this.#context
     const slot = await freeSlot(database, this.#context, this.#name)
-    if (!saved) return yield* this.#begin(database, plan, slot?.isLost ? 'lost' : slot?.confirmedLsn)
+    if (!saved) return yield* this.#begin(database, plan, slot)
     const lostPublication = `The publication ${publicationNameOf(config)} no longer exists, so the slot cannot be read. To continue with a new snapshot, stop the connector, reset its offsets and resume it.`
     const loss = lossOf(config, slot, saved) ?? (plan.publication ? undefined : lostPublication)
     if (loss && this.#mode !== 'when_needed') throw new DataLossError(loss)
-    if (loss) return yield* this.#begin(database, plan, slot && 'lost')
+    if (loss) return yield* this.#begin(database, plan, slot)
     if (plan.additions.length === 0 || !this.#hasSnapshots || (saved.snapshot && !saved.snapshot.tables)) {
       await publish(database, config, plan)
       return saved
@@ -99,17 +99,13 @@ export class Capture {
     return this.#mode !== 'no_data' && this.#mode !== 'never'
   }
 
-  /** Starts without a position. `slotLsn` describes a slot that already exists. */
-  async *#begin(
-    database: Session,
-    plan: TablePlan,
-    slotLsn: number | 'lost' | null | undefined
-  ): AsyncGenerator<SourceBatch, Position> {
-    // A slot cannot decode changes that are older than its publication.
-    const isReusable = typeof slotLsn === 'number' && plan.publication !== undefined
-    if (slotLsn !== undefined && !isReusable) await dropSlot(database, this.#context.config)
+  async *#begin(database: Session, plan: TablePlan, slot: Slot | undefined): AsyncGenerator<SourceBatch, Position> {
+    if (slot?.isLost) await dropSlot(database, this.#context.config)
     await publish(database, this.#context.config, plan)
-    const lsn = isReusable && !this.#hasSnapshots ? slotLsn : await this.#importSnapshot(database, isReusable)
+    const hasSlot = slot?.isLost === false
+    // A slot cannot decode changes that are older than its publication.
+    const isContinued = hasSlot && plan.publication && !this.#hasSnapshots
+    const lsn = isContinued ? slot.confirmedLsn! : await this.#importSnapshot(database, hasSlot)
     if (!this.#hasSnapshots) await database.rows('COMMIT')
     const position = { lsn, snapshot: this.#hasSnapshots ? { tables: undefined } : undefined }
     yield* this.#commit(position)

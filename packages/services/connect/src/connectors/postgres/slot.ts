@@ -23,7 +23,7 @@ export async function readSlot(database: Database, config: Config): Promise<Slot
   const [slot] = await select<Slot>(
     database,
     `SELECT confirmed_flush_lsn - '0/0' AS "confirmedLsn", wal.lsn - '0/0' AS "currentLsn", active_pid AS pid,
-       wal.lsn - restart_lsn AS "retainedBytes", wal_status = 'lost' AS "isLost", application_name AS holder,
+       wal.lsn - restart_lsn AS "retainedBytes", wal_status IS NOT DISTINCT FROM 'lost' AS "isLost", application_name AS holder,
        plugin = 'pgoutput' AND database = current_database() AS "isCompatible"
      FROM pg_replication_slots LEFT JOIN pg_stat_activity ON pid = active_pid,
        (SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END AS lsn) wal

@@ -73,7 +73,7 @@ export class TableFormat {
         `The key column ${qualified({ name })} is generated, unpublished or of an unknown type. For an unknown type, set include.unknown.datatypes to true.`
       )
     })
-    const name = `${this.#prefix}.${fullName(shape)}`
+    const name = `${this.#prefix}.${fullName(shape)}`.replaceAll(/[^\w.-]/g, '_')
     const struct = (suffix: string, fields: readonly Field[], optional: boolean) =>
       ({
         type: 'struct',
@@ -81,7 +81,7 @@ export class TableFormat {
         name: `${name}.${suffix}`,
         fields: fields.map((field) => ({ name: field.name, schema: field.schema }))
       }) as const
-    this.#topic = name.replaceAll(/[^\w.-]/g, '_')
+    this.#topic = name
     this.#keySchema = shape.key.length > 0 ? struct('Key', this.#keyFields, false) : null
     this.#valueSchema = envelopeSchema(`${name}.Envelope`, struct('Value', this.#fields, true))
   }

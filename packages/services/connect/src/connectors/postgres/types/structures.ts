@@ -4,6 +4,12 @@ import { type ColumnType, fieldsOf, named, optional, plain } from './column-type
 const unescaped = (text: string): string => text.replaceAll(/\\(.)/gs, '$1')
 
 export function arrayType(element: ColumnType): ColumnType {
+  // Debezium's schema for an array of enums does not allow NULL elements.
+  const schema = element.schema.name === 'io.debezium.data.Enum' ? element.schema : optional(element.schema)
+  const absent = () => {
+    if (schema.optional) return null
+    throw new RecordError('An array of enums cannot have a NULL element. Add the column to column.exclude.list.')
+  }
   const parse = (text: string) => {
     // An array whose first index is not 1 starts with its bounds, as in `[0:1]={1,2}`.
     const items = text.slice(text.indexOf('{') + 1, -1)
@@ -12,10 +18,10 @@ export function arrayType(element: ColumnType): ColumnType {
         'An array with several dimensions cannot be written. Add the column to column.exclude.list.'
       )
     return Array.from(items.matchAll(/"([^"\\]*(?:\\.[^"\\]*)*)"|[^,]+/gs), ([bare, quoted]) =>
-      bare === 'NULL' ? null : element.parse(quoted === undefined ? bare : unescaped(quoted))
+      bare === 'NULL' ? absent() : element.parse(quoted === undefined ? bare : unescaped(quoted))
     )
   }
-  return { schema: { type: 'array', optional: false, items: optional(element.schema) }, parse, zero: [] }
+  return { schema: { type: 'array', optional: false, items: schema }, parse, zero: [] }
 }
 
 const hstoreEntries = (text: string) =>

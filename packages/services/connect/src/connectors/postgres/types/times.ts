@@ -8,7 +8,7 @@ const DAY_MS = 1000 * DAY_SECONDS
 /** The Gregorian calendar repeats after 400 years, which have this many days. */
 const CYCLE_DAYS = 146_097
 const MONTH_DAYS = 365.25 / 12
-/** The numbers that Debezium writes for infinite values. */
+/** The numbers that Debezium writes for infinite values in changes. */
 const infiniteDates: Readonly<Record<string, number>> = { infinity: -2_147_472_692, '-infinity': -2_147_472_691 }
 const infiniteTimestamps: Readonly<Record<string, bigint>> = {
   infinity: 9_223_372_036_825_200_000n,
@@ -81,7 +81,7 @@ export function zonedTimestampType(precision: number): ColumnType {
     const fraction = text.slice(at + 16, text.indexOf('+')).padEnd(precision < 0 ? 6 : precision, '0')
     return `${date}T${text.slice(at + 7, at + 15)}${fraction && '.'}${fraction}Z`
   }
-  return { schema: debezium('string', 'ZonedTimestamp'), parse, zero: parse('1970-01-01 00:00:00+00') }
+  return { schema: debezium('string', 'ZonedTimestamp'), parse, zero: '1970-01-01T00:00:00Z' }
 }
 
 export const zonedTimeType: ColumnType = {
