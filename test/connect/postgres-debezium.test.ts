@@ -14,7 +14,10 @@ let worker: KafkaConnect
 let gregor: ConnectClient
 
 beforeAll(async () => {
-  ;[postgres, cluster] = await Promise.all([startTestPostgres(), startTestCluster({ brokers: 1, settings: { 'group.initial.rebalance.delay.ms': '0' } })])
+  ;[postgres, cluster] = await Promise.all([
+    startTestPostgres(),
+    startTestCluster({ brokers: 1, settings: { 'group.initial.rebalance.delay.ms': '0' } })
+  ])
   gregor = new ConnectClient(cluster)
   worker = await startKafkaConnect(cluster.bootstrap)
 }, 180_000)
@@ -85,7 +88,13 @@ const deliberateDifferences = [
 
 /** Parses JSON, and keeps long integers as text. */
 const parse = (json: string | null) =>
-  json === null ? null : JSON.parse(json.replaceAll(/"(?:[^"\\]|\\.)*"|-?[\d.eE+-]{16,}/g, (token) => /^-?\d+$/.test(token) ? `"${token}"` : token))
+  json === null
+    ? null
+    : JSON.parse(
+        json.replaceAll(/"(?:[^"\\]|\\.)*"|-?[\d.eE+-]{16,}/g, (token) =>
+          /^-?\d+$/.test(token) ? `"${token}"` : token
+        )
+      )
 
 /** Returns one line for each leaf of each record, without the fields that depend on the time or on the slot. */
 function linesOf(records: readonly RawRecord[]): string[] {
@@ -98,22 +107,39 @@ function linesOf(records: readonly RawRecord[]): string[] {
       table = String(source['table'])
       Object.assign(parsed.payload, { ts_ms: 0, ts_us: 0, ts_ns: 0 })
       // The two connectors read the tables in different orders, and from different snapshots.
-      if (op === 'r') Object.assign(source, { ts_ms: 0, ts_us: 0, ts_ns: 0, lsn: 0, txId: 0, snapshot: source['snapshot'] !== 'false' })
+      if (op === 'r')
+        Object.assign(source, {
+          ts_ms: 0,
+          ts_us: 0,
+          ts_ns: 0,
+          lsn: 0,
+          txId: 0,
+          snapshot: source['snapshot'] !== 'false'
+        })
       source['sequence'] = op === 'r' ? 0 : JSON.parse(String(source['sequence']))[1]
     }
     counts.set(table, (counts.get(table) ?? 0) + 1)
     const keyHeaders = Object.entries(headers).filter(([name]) => !name.startsWith('__debezium.context.'))
-    return leaves(`${table} ${counts.get(table)}`, { key: parse(key), value: parsed, headers: Object.fromEntries(keyHeaders) })
+    return leaves(`${table} ${counts.get(table)}`, {
+      key: parse(key),
+      value: parsed,
+      headers: Object.fromEntries(keyHeaders)
+    })
   })
 }
 
 function leaves(path: string, value: unknown): string[] {
-  if (typeof value !== 'object' || value === null || Object.keys(value).length === 0) return [`${path} = ${JSON.stringify(value)}`]
-  return Object.entries(value).flatMap(([name, item]) => leaves(`${path}.${name}${item?.field ? `:${item.field}` : ''}`, item))
+  if (typeof value !== 'object' || value === null || Object.keys(value).length === 0)
+    return [`${path} = ${JSON.stringify(value)}`]
+  return Object.entries(value).flatMap(([name, item]) =>
+    leaves(`${path}.${name}${item?.field ? `:${item.field}` : ''}`, item)
+  )
 }
 
-test("writes the same keys, values and schemas as Debezium, in each mode", async () => {
-  await postgres.query(`${createSampleTables}${insertSampleRows}${otherTables} CREATE PUBLICATION dbz_publication FOR ALL TABLES`)
+test('writes the same keys, values and schemas as Debezium, in each mode', async () => {
+  await postgres.query(
+    `${createSampleTables}${insertSampleRows}${otherTables} CREATE PUBLICATION dbz_publication FOR ALL TABLES`
+  )
   const topics = Object.keys(modes).flatMap((mode) => [`theirs_${mode}`, `ours_${mode}`])
   for (const topic of topics) await gregor.createTopic(topic)
   for (const [mode, settings] of Object.entries(modes)) {
@@ -134,7 +160,11 @@ test("writes the same keys, values and schemas as Debezium, in each mode", async
   }
   const { records, stop } = await followTopics(cluster.bootstrap, topics)
   const untilAllHave = (text: string) =>
-    until(`all topics have ${text}`, () => topics.every((topic) => records.get(topic)!.some(({ value }) => value?.includes(text))), 90_000)
+    until(
+      `all topics have ${text}`,
+      () => topics.every((topic) => records.get(topic)!.some(({ value }) => value?.includes(text))),
+      90_000
+    )
   try {
     await untilAllHave('"snapshot":"last"')
     for (const sql of changes) await postgres.query(sql)
@@ -143,9 +173,14 @@ test("writes the same keys, values and schemas as Debezium, in each mode", async
     await stop()
   }
   for (const mode of Object.keys(modes)) {
-    const [theirs, ours] = [new Set(linesOf(records.get(`theirs_${mode}`)!)), new Set(linesOf(records.get(`ours_${mode}`)!))]
+    const [theirs, ours] = [
+      new Set(linesOf(records.get(`theirs_${mode}`)!)),
+      new Set(linesOf(records.get(`ours_${mode}`)!))
+    ]
     const only = (lines: Set<string>, others: Set<string>) =>
-      [...lines].filter((line) => !others.has(line) && !deliberateDifferences.some((pattern) => pattern.test(line))).slice(0, 20)
+      [...lines]
+        .filter((line) => !others.has(line) && !deliberateDifferences.some((pattern) => pattern.test(line)))
+        .slice(0, 20)
     expect({ mode, missing: only(theirs, ours), extra: only(ours, theirs) }).toEqual({ mode, missing: [], extra: [] })
     await askWorker('DELETE', `/connectors/theirs_${mode}`)
     await gregor.ok(`DELETE /connectors/ours_${mode}`)
@@ -154,9 +189,18 @@ test("writes the same keys, values and schemas as Debezium, in each mode", async
 
 test("runs the config of Debezium's tutorial, and moves to Kafka Connect and back while rows are written", async () => {
   await postgres.query('CREATE DATABASE shop')
-  await postgres.query('CREATE SCHEMA inventory; CREATE TABLE inventory.orders (id serial PRIMARY KEY, n int); INSERT INTO inventory.orders VALUES (DEFAULT, 0)', 'shop')
+  await postgres.query(
+    'CREATE SCHEMA inventory; CREATE TABLE inventory.orders (id serial PRIMARY KEY, n int); INSERT INTO inventory.orders VALUES (DEFAULT, 0)',
+    'shop'
+  )
   const name = 'inventory-connector'
-  const config = { 'connector.class': debeziumClass, 'tasks.max': '1', ...loginOf(postgres, 'shop'), 'topic.prefix': 'dbserver1', 'schema.include.list': 'inventory' }
+  const config = {
+    'connector.class': debeziumClass,
+    'tasks.max': '1',
+    ...loginOf(postgres, 'shop'),
+    'topic.prefix': 'dbserver1',
+    'schema.include.list': 'inventory'
+  }
   const topic = 'dbserver1.inventory.orders'
   await gregor.create(name, config)
   await gregor.untilRecords(topic, 1)
@@ -165,28 +209,43 @@ test("runs the config of Debezium's tutorial, and moves to Kafka Connect and bac
   const writer = await postgres.connect('shop')
   const writes = new AbortController()
   const writing = (async () => {
-    while (!writes.signal.aborted) await writer.query('INSERT INTO inventory.orders (n) SELECT generate_series(1, 3); SELECT pg_sleep(0.02)')
+    while (!writes.signal.aborted)
+      await writer.query('INSERT INTO inventory.orders (n) SELECT generate_series(1, 3); SELECT pg_sleep(0.02)')
   })()
-  const moreRecords = (count = received.length + 30) => until('more records arrive', () => received.length >= count, 60_000)
+  const moreRecords = (count = received.length + 30) =>
+    until('more records arrive', () => received.length >= count, 60_000)
   try {
     await moreRecords()
     await gregor.ok(`PUT /connectors/${name}/stop`)
-    await askWorker('POST', '/connectors', { name, config: { ...config, 'plugin.name': 'pgoutput' }, initial_state: 'STOPPED' })
+    await askWorker('POST', '/connectors', {
+      name,
+      config: { ...config, 'plugin.name': 'pgoutput' },
+      initial_state: 'STOPPED'
+    })
     await askWorker('PATCH', `/connectors/${name}/offsets`, await gregor.ok(`GET /connectors/${name}/offsets`))
     await askWorker('PUT', `/connectors/${name}/resume`)
-    await until('Debezium writes', () => received.some(({ headers }) => '__debezium.context.connectorName' in headers), 60_000)
+    await until(
+      'Debezium writes',
+      () => received.some(({ headers }) => '__debezium.context.connectorName' in headers),
+      60_000
+    )
     await moreRecords()
     await askWorker('PUT', `/connectors/${name}/stop`)
     await until('Debezium has stopped', async () => {
       const status = await askWorker<{ tasks: unknown[] }>('GET', `/connectors/${name}/status`)
-      return status.tasks.length === 0 && (await postgres.query("SELECT FROM pg_replication_slots WHERE slot_name = 'debezium' AND active")).length === 0
+      return (
+        status.tasks.length === 0 &&
+        (await postgres.query("SELECT FROM pg_replication_slots WHERE slot_name = 'debezium' AND active")).length === 0
+      )
     })
     await gregor.ok(`PATCH /connectors/${name}/offsets`, await askWorker('GET', `/connectors/${name}/offsets`))
     await gregor.ok(`PUT /connectors/${name}/resume`)
     await moreRecords()
     writes.abort()
     await writing
-    const ids = (await postgres.query('SELECT id FROM inventory.orders ORDER BY id', 'shop')).map(({ id }) => Number(id))
+    const ids = (await postgres.query('SELECT id FROM inventory.orders ORDER BY id', 'shop')).map(({ id }) =>
+      Number(id)
+    )
     await moreRecords(ids.length)
     expect(received.map(({ key }) => parse(key).payload.id)).toEqual(ids)
   } finally {

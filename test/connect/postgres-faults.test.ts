@@ -39,9 +39,17 @@ function randomTransaction(): string {
 /** Writes until `stop` aborts, and connects again when the database has restarted. */
 async function write(stop: AbortSignal): Promise<void> {
   while (!stop.aborted) {
-    const client = await until('the database accepts connections', () => postgres.connect().catch(() => undefined), 120_000)
+    const client = await until(
+      'the database accepts connections',
+      () => postgres.connect().catch(() => undefined),
+      120_000
+    )
     let isConnected = true
-    while (isConnected && !stop.aborted) isConnected = await client.query(randomTransaction()).then(() => true, () => false)
+    while (isConnected && !stop.aborted)
+      isConnected = await client.query(randomTransaction()).then(
+        () => true,
+        () => false
+      )
     await client.end()
   }
 }
@@ -52,64 +60,75 @@ function byId(changes: readonly (readonly [id: unknown, change: unknown])[]): Ma
   return histories
 }
 
-test('writes each change exactly once although its process, its broker and the database fail', async () => {
-  await postgres.query(tables)
-  let api = new ConnectClient(cluster)
-  await api.create('shop', { 'connector.class': 'postgres-source', ...loginOf(postgres, 'postgres'), 'topic.prefix': 'shop', 'table.include.list': 'public.items' })
-  await api.untilRecords(topic, 500)
-  const writes = new AbortController()
-  const writers = [write(writes.signal), write(writes.signal)]
-  const offsets = () => api.send('GET /connectors/shop/offsets').then(({ status, text }) => (status === 200 ? text : undefined))
-  const progress = async () => {
-    const before = await until('the offsets are available', offsets)
-    await until('the connector commits', async () => ((await offsets()) ?? before) !== before, 90_000)
-  }
-  /** Returns the connector's broker, and directs later requests to another one. */
-  const host = async () => {
-    const broker = (await api.until('shop', ({ gregor }) => taskProcesses(cluster, gregor.broker ?? 1).length > 0)).gregor.broker!
-    api = new ConnectClient(cluster, { broker: (broker % 3) + 1 })
-    return { broker, pids: taskProcesses(cluster, broker) }
-  }
-  const faults = [
-    async () => (await host()).pids.forEach((pid) => signalTask(pid, 'SIGKILL')),
-    () => postgres.stop().then(() => postgres.start()),
-    () => postgres.kill().then(() => postgres.start()),
-    async () => {
-      const { broker, pids } = await host()
-      const frozen = [cluster.process(broker).pid, ...pids]
-      for (const pid of frozen) signalTask(pid, 'SIGSTOP')
-      try {
-        await api.until('shop', ({ gregor }) => gregor.broker !== broker && gregor.details['phase'] === 'streaming')
-        await progress()
-      } finally {
-        for (const pid of frozen) signalTask(pid, 'SIGCONT')
-      }
-      await cluster.ready(60_000)
-    },
-    async () => {
-      const { broker } = await host()
-      await killBroker(cluster, broker)
-      await cluster.start(broker)
-      await cluster.ready(60_000)
+test(
+  'writes each change exactly once although its process, its broker and the database fail',
+  async () => {
+    await postgres.query(tables)
+    let api = new ConnectClient(cluster)
+    await api.create('shop', {
+      'connector.class': 'postgres-source',
+      ...loginOf(postgres, 'postgres'),
+      'topic.prefix': 'shop',
+      'table.include.list': 'public.items'
+    })
+    await api.untilRecords(topic, 500)
+    const writes = new AbortController()
+    const writers = [write(writes.signal), write(writes.signal)]
+    const offsets = () =>
+      api.send('GET /connectors/shop/offsets').then(({ status, text }) => (status === 200 ? text : undefined))
+    const progress = async () => {
+      const before = await until('the offsets are available', offsets)
+      await until('the connector commits', async () => ((await offsets()) ?? before) !== before, 90_000)
     }
-  ]
-  try {
-    for (let round = 0; round < ROUNDS; round++)
-      for (const fault of faults) {
-        await progress()
-        await fault()
+    /** Returns the connector's broker, and directs later requests to another one. */
+    const host = async () => {
+      const broker = (await api.until('shop', ({ gregor }) => taskProcesses(cluster, gregor.broker ?? 1).length > 0))
+        .gregor.broker!
+      api = new ConnectClient(cluster, { broker: (broker % 3) + 1 })
+      return { broker, pids: taskProcesses(cluster, broker) }
+    }
+    const faults = [
+      async () => (await host()).pids.forEach((pid) => signalTask(pid, 'SIGKILL')),
+      () => postgres.stop().then(() => postgres.start()),
+      () => postgres.kill().then(() => postgres.start()),
+      async () => {
+        const { broker, pids } = await host()
+        const frozen = [cluster.process(broker).pid, ...pids]
+        for (const pid of frozen) signalTask(pid, 'SIGSTOP')
+        try {
+          await api.until('shop', ({ gregor }) => gregor.broker !== broker && gregor.details['phase'] === 'streaming')
+          await progress()
+        } finally {
+          for (const pid of frozen) signalTask(pid, 'SIGCONT')
+        }
+        await cluster.ready(60_000)
+      },
+      async () => {
+        const { broker } = await host()
+        await killBroker(cluster, broker)
+        await cluster.start(broker)
+        await cluster.ready(60_000)
       }
-  } finally {
-    writes.abort()
-    await Promise.all(writers)
-  }
-  await postgres.query('INSERT INTO items VALUES (-1)')
-  const { records, stop } = await followTopics(cluster.bootstrap, [topic])
-  await until('the last change arrives', () => records.get(topic)!.at(-1)?.key === '{"id":-1}', 90_000).finally(stop)
-  const received = records.get(topic)!.flatMap(({ value }) => (value === null ? [] : (JSON.parse(value) as Envelope)))
-  const history = await postgres.query('SELECT id, change FROM history ORDER BY n')
-  expect(received).toHaveLength(history.length)
-  expect(byId(received.map(({ before, after }) => [(after ?? before)!['id'], after?.['version'] ?? 'deleted']))).toEqual(
-    byId(history.map(({ id, change }) => [id, change]))
-  )
-}, 240_000 * ROUNDS)
+    ]
+    try {
+      for (let round = 0; round < ROUNDS; round++)
+        for (const fault of faults) {
+          await progress()
+          await fault()
+        }
+    } finally {
+      writes.abort()
+      await Promise.all(writers)
+    }
+    await postgres.query('INSERT INTO items VALUES (-1)')
+    const { records, stop } = await followTopics(cluster.bootstrap, [topic])
+    await until('the last change arrives', () => records.get(topic)!.at(-1)?.key === '{"id":-1}', 90_000).finally(stop)
+    const received = records.get(topic)!.flatMap(({ value }) => (value === null ? [] : (JSON.parse(value) as Envelope)))
+    const history = await postgres.query('SELECT id, change FROM history ORDER BY n')
+    expect(received).toHaveLength(history.length)
+    expect(
+      byId(received.map(({ before, after }) => [(after ?? before)!['id'], after?.['version'] ?? 'deleted']))
+    ).toEqual(byId(history.map(({ id, change }) => [id, change])))
+  },
+  240_000 * ROUNDS
+)

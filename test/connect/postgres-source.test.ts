@@ -4,7 +4,14 @@ import { postgresSource } from '../../packages/services/connect/src/connectors/p
 import { DataLossError } from '../../packages/services/connect/src/kit/index.ts'
 import { CertificateAuthority } from '../support/certificates.ts'
 import { until } from '../support/until.ts'
-import { debeziumClass, loginOf, type RunOptions, type Settings, sourceContext, SourceRun } from './support/postgres-source.ts'
+import {
+  debeziumClass,
+  loginOf,
+  type RunOptions,
+  type Settings,
+  sourceContext,
+  SourceRun
+} from './support/postgres-source.ts'
 import { startTestPostgres, type TestPostgres } from './support/postgres.ts'
 
 const authority = new CertificateAuthority()
@@ -16,7 +23,13 @@ beforeAll(async () => {
   postgres = await startTestPostgres({
     files: { 'server.key': readFileSync(keyFile, 'utf8'), 'server.crt': readFileSync(certificateFile, 'utf8') },
     // The connector must not depend on the server's formats.
-    settings: { ssl: 'on', timezone: 'Asia/Kolkata', datestyle: 'German', bytea_output: 'escape', wal_writer_delay: '10ms' }
+    settings: {
+      ssl: 'on',
+      timezone: 'Asia/Kolkata',
+      datestyle: 'German',
+      bytea_output: 'escape',
+      wal_writer_delay: '10ms'
+    }
   })
 })
 afterAll(async () => {
@@ -26,9 +39,12 @@ afterAll(async () => {
 
 const sql = (text: string) => postgres.query(text)
 const slots = () => sql("SELECT slot_name, confirmed_flush_lsn - '0/0' AS lsn FROM pg_replication_slots")
-const published = async () => (await sql('SELECT tablename FROM pg_publication_tables ORDER BY 1')).map((row) => row['tablename'])
-const untilSlotsAreFree = () => until('no slot is active', async () => (await sql('SELECT FROM pg_replication_slots WHERE active')).length === 0)
-const dropSlots = () => untilSlotsAreFree().then(() => sql('SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots'))
+const published = async () =>
+  (await sql('SELECT tablename FROM pg_publication_tables ORDER BY 1')).map((row) => row['tablename'])
+const untilSlotsAreFree = () =>
+  until('no slot is active', async () => (await sql('SELECT FROM pg_replication_slots WHERE active')).length === 0)
+const dropSlots = () =>
+  untilSlotsAreFree().then(() => sql('SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots'))
 
 beforeEach(() => sql('CREATE TABLE items (id int PRIMARY KEY, word text)'))
 afterEach(async () => {
@@ -38,7 +54,12 @@ afterEach(async () => {
   await sql('DROP PUBLICATION IF EXISTS gregor_shop, dbz_publication; DROP SCHEMA public CASCADE; CREATE SCHEMA public')
 })
 
-const settingsWith = (more: Settings = {}) => ({ ...loginOf(postgres, 'postgres'), 'topic.prefix': 'shop', 'database.sslmode': 'disable', ...more })
+const settingsWith = (more: Settings = {}) => ({
+  ...loginOf(postgres, 'postgres'),
+  'topic.prefix': 'shop',
+  'database.sslmode': 'disable',
+  ...more
+})
 const validate = (more?: Settings) => postgresSource.validate(sourceContext(settingsWith(more)))
 const problem = (key: string, text: string) => ({ key, message: expect.stringContaining(text) })
 const warning = (key: string, text: string) => ({ ...problem(key, text), isWarning: true })
@@ -78,7 +99,11 @@ describe('the snapshot', () => {
     expect(all.length).toBeGreaterThan(3)
     expect(values).toHaveLength(102)
     expect(new Set(values.map((value) => value!.after!['word'])).size).toBe(102)
-    expect([0, 1, 101].map((index) => values[index]!.source['snapshot'])).toEqual(['first', 'last_in_data_collection', 'last'])
+    expect([0, 1, 101].map((index) => values[index]!.source['snapshot'])).toEqual([
+      'first',
+      'last_in_data_collection',
+      'last'
+    ])
   })
 
   test('is followed by the changes that were made while it was interrupted', async () => {
@@ -86,7 +111,14 @@ describe('the snapshot', () => {
     const first = start({}, { crashesAt: afterOneBatch })
     await first.ended
     await sql("UPDATE items SET word = 'new' WHERE id = 1; DELETE FROM items WHERE id = 20")
-    expect(await start({}, { offsets: first.offsets }).changes(6)).toEqual(['r 17,old', 'r 18,old', 'r 19,old', 'u 1,new', 'd 20,', 'tombstone'])
+    expect(await start({}, { offsets: first.offsets }).changes(6)).toEqual([
+      'r 17,old',
+      'r 18,old',
+      'r 19,old',
+      'u 1,new',
+      'd 20,',
+      'tombstone'
+    ])
   })
 
   test('repeats no change of a slot that existed before the first offset', async () => {
@@ -130,7 +162,9 @@ describe('after a restart, the stream', () => {
 
   test('continues inside a large COPY, whose rows share their LSNs', async () => {
     let offsets = await prepare()
-    await sql(`COPY (SELECT n, repeat('x', 200) FROM generate_series(1, 6000) n) TO '${(await sql('SHOW data_directory'))[0]!['data_directory']}/rows'; COPY items FROM 'rows'`)
+    await sql(
+      `COPY (SELECT n, repeat('x', 200) FROM generate_series(1, 6000) n) TO '${(await sql('SHOW data_directory'))[0]!['data_directory']}/rows'; COPY items FROM 'rows'`
+    )
     const ids: unknown[] = []
     while (ids.length < 6000) {
       const run = start({}, { offsets, crashesAt: afterOneBatch })
@@ -155,7 +189,11 @@ describe('after a restart, the stream', () => {
       ALTER TABLE items RENAME id TO code; ALTER TABLE items ADD n int; INSERT INTO items VALUES (2, 'b', 3)`)
     const run = start({}, { offsets })
     await run.changes(3)
-    expect(run.values.map((value) => value!.after)).toEqual([{ id: 1, word: null }, { id: 1, word: 'a' }, { code: 2, word: 'b', n: 3 }])
+    expect(run.values.map((value) => value!.after)).toEqual([
+      { id: 1, word: null },
+      { id: 1, word: 'a' },
+      { code: 2, word: 'b', n: 3 }
+    ])
     expect(run.records.map(({ key }) => key)).toEqual([[1], [1], [2]])
   })
 })
@@ -189,10 +227,13 @@ describe('the slot', () => {
   test('that PostgreSQL has invalidated stops the task', async () => {
     const offsets = await prepare()
     await untilSlotsAreFree()
-    const limit = (size: number) => sql(`ALTER SYSTEM SET max_slot_wal_keep_size = ${size}`).then(() => sql('SELECT pg_reload_conf()'))
+    const limit = (size: number) =>
+      sql(`ALTER SYSTEM SET max_slot_wal_keep_size = ${size}`).then(() => sql('SELECT pg_reload_conf()'))
     await limit(0)
     await until('the slot is lost', async () => {
-      const [slot] = await sql('SELECT txid_current(), pg_switch_wal(); CHECKPOINT; SELECT wal_status FROM pg_replication_slots')
+      const [slot] = await sql(
+        'SELECT txid_current(), pg_switch_wal(); CHECKPOINT; SELECT wal_status FROM pg_replication_slots'
+      )
       return slot!['wal_status'] === 'lost'
     }).finally(() => limit(-1))
     expect((await start({}, { offsets }).ended)!.message).toContain('was invalidated')
@@ -221,8 +262,14 @@ describe('the slot', () => {
   test('is dropped with its publication on request', async () => {
     await prepare()
     const cleanUp = () => postgresSource.cleanUp!(sourceContext(settingsWith()))
-    expect(await cleanUp()).toBe('The replication slot gregor_shop was dropped. The publication gregor_shop was dropped.')
-    expect([await slots(), await published(), await cleanUp()]).toEqual([[], [], 'The replication slot gregor_shop does not exist.'])
+    expect(await cleanUp()).toBe(
+      'The replication slot gregor_shop was dropped. The publication gregor_shop was dropped.'
+    )
+    expect([await slots(), await published(), await cleanUp()]).toEqual([
+      [],
+      [],
+      'The replication slot gregor_shop does not exist.'
+    ])
   })
 })
 
@@ -242,9 +289,13 @@ describe('tables', () => {
   })
 
   test('and columns that are not chosen are not read', async () => {
-    await sql("CREATE TABLE items_old (id int PRIMARY KEY); INSERT INTO items_old VALUES (1); INSERT INTO items VALUES (1, 'a')")
+    await sql(
+      "CREATE TABLE items_old (id int PRIMARY KEY); INSERT INTO items_old VALUES (1); INSERT INTO items VALUES (1, 'a')"
+    )
     const offsets = await prepare()
-    await start({ 'table.include.list': 'PUBLIC.items' }, { offsets }).streaming().then((run) => run.stop())
+    await start({ 'table.include.list': 'PUBLIC.items' }, { offsets })
+      .streaming()
+      .then((run) => run.stop())
     expect(await published()).toEqual(['items'])
     const run = start({ 'table.exclude.list': '.*_old', 'column.include.list': 'public.items.word' })
     expect([await run.changes(1), run.records[0]!.key]).toEqual([['r a'], [1]])
@@ -254,7 +305,9 @@ describe('tables', () => {
     ['true', 'shop.public.parts'],
     ['false', 'shop.public.parts_1']
   ])('with partitions have each row once if publish.via.partition.root is %s', async (isViaRoot, topic) => {
-    await sql('CREATE TABLE parts (id int PRIMARY KEY) PARTITION BY RANGE (id); CREATE TABLE parts_1 PARTITION OF parts DEFAULT; INSERT INTO parts VALUES (1)')
+    await sql(
+      'CREATE TABLE parts (id int PRIMARY KEY) PARTITION BY RANGE (id); CREATE TABLE parts_1 PARTITION OF parts DEFAULT; INSERT INTO parts VALUES (1)'
+    )
     const run = await start({ 'publish.via.partition.root': isViaRoot }).streaming()
     await sql('INSERT INTO parts VALUES (2)')
     expect(await run.changes(2)).toEqual(['r 1', 'c 2'])
@@ -262,7 +315,9 @@ describe('tables', () => {
   })
 
   test("are read with an existing publication's row filter and column list", async () => {
-    await sql("CREATE PUBLICATION gregor_shop FOR TABLE items (id) WHERE (id > 1); INSERT INTO items VALUES (1, 'a'), (2, 'b')")
+    await sql(
+      "CREATE PUBLICATION gregor_shop FOR TABLE items (id) WHERE (id > 1); INSERT INTO items VALUES (1, 'a'), (2, 'b')"
+    )
     const run = await start({ 'publication.autocreate.mode': 'disabled' }).streaming()
     await sql("INSERT INTO items VALUES (0, 'c'), (3, 'd')")
     expect(await run.changes(2)).toEqual(['r 2', 'c 3'])
@@ -270,7 +325,9 @@ describe('tables', () => {
 
   test('by the hundreds are read, whatever their names', async () => {
     const names = range(200).map((index) => `"t${index}""; --'"`)
-    await sql(names.map((name) => `CREATE TABLE ${name} (${name} int PRIMARY KEY); INSERT INTO ${name} VALUES (1)`).join(';'))
+    await sql(
+      names.map((name) => `CREATE TABLE ${name} (${name} int PRIMARY KEY); INSERT INTO ${name} VALUES (1)`).join(';')
+    )
     const run = await start().streaming()
     expect(new Set(run.records.map(({ topic }) => topic)).size).toBe(200)
   })
@@ -279,14 +336,21 @@ describe('tables', () => {
 describe('values', () => {
   test('keep all their digits, whatever the time zone and formats of the server', async () => {
     const insert = (id: number) =>
-      sql(`INSERT INTO exact VALUES (${id}, '2024-02-29 13:14:15.123456', '2024-02-29', '{"n": 9007199254740993}', 12.5, '\\x00ff')`)
-    await sql('CREATE TABLE exact (id int PRIMARY KEY, at timestamp, day date, document jsonb, price numeric(6,2), bytes bytea)')
+      sql(
+        `INSERT INTO exact VALUES (${id}, '2024-02-29 13:14:15.123456', '2024-02-29', '{"n": 9007199254740993}', 12.5, '\\x00ff')`
+      )
+    await sql(
+      'CREATE TABLE exact (id int PRIMARY KEY, at timestamp, day date, document jsonb, price numeric(6,2), bytes bytea)'
+    )
     await insert(1)
     const run = await start().streaming()
     await insert(2)
     await run.changes(2)
     const row = [1_709_212_455_123_456, 19_782, '{"n": 9007199254740993}', '12.50', Buffer.from([0, 255])]
-    expect(run.records.map(({ value }) => (value as unknown[])[1])).toEqual([[1, ...row], [2, ...row]])
+    expect(run.records.map(({ value }) => (value as unknown[])[1])).toEqual([
+      [1, ...row],
+      [2, ...row]
+    ])
   })
 
   test('that are large and unchanged appear as the placeholder', async () => {
@@ -308,9 +372,14 @@ describe('values', () => {
   })
 
   test('of an unknown type are reported if they are omitted', async () => {
-    await sql('ALTER TABLE items ADD mark pg_lsn, ADD twice int GENERATED ALWAYS AS (2 * id) STORED; INSERT INTO items VALUES (1)')
+    await sql(
+      'ALTER TABLE items ADD mark pg_lsn, ADD twice int GENERATED ALWAYS AS (2 * id) STORED; INSERT INTO items VALUES (1)'
+    )
     const settings = { 'connector.class': debeziumClass }
-    expect(await validate(settings)).toEqual([warning('include.unknown.datatypes', 'public.items.mark'), warning('column.exclude.list', 'public.items.twice')])
+    expect(await validate(settings)).toEqual([
+      warning('include.unknown.datatypes', 'public.items.mark'),
+      warning('column.exclude.list', 'public.items.twice')
+    ])
     expect((await start(settings).streaming()).context.details['skippedColumns']).toBe('public.items.mark')
   })
 })
@@ -326,15 +395,23 @@ describe('validation', () => {
   })
 
   test('names the key of a wrong password, database or pattern', async () => {
-    expect(await validate({ 'database.password': 'wrong' })).toEqual([problem('database.password', 'authentication failed')])
+    expect(await validate({ 'database.password': 'wrong' })).toEqual([
+      problem('database.password', 'authentication failed')
+    ])
     expect(await validate({ 'database.dbname': 'absent' })).toEqual([problem('database.dbname', 'does not exist')])
-    expect(await validate({ 'table.include.list': 'items' })).toEqual([warning('table.include.list', 'No table matches items')])
+    expect(await validate({ 'table.include.list': 'items' })).toEqual([
+      warning('table.include.list', 'No table matches items')
+    ])
   })
 
   test('lists missing privileges, and those that it asks for are enough', async () => {
     await sql("CREATE USER reader PASSWORD 'secret'; INSERT INTO items VALUES (1, 'a')")
     const login = { 'database.user': 'reader', 'database.password': 'secret' }
-    expect(await validate(login)).toEqual([problem('table.include.list', 'owner'), problem('database.user', 'REPLICATION'), problem('database.user', 'CREATE')])
+    expect(await validate(login)).toEqual([
+      problem('table.include.list', 'owner'),
+      problem('database.user', 'REPLICATION'),
+      problem('database.user', 'CREATE')
+    ])
     await sql('ALTER USER reader REPLICATION; CREATE PUBLICATION gregor_shop FOR TABLE items')
     expect(await validate(login)).toEqual([problem('database.user', 'SELECT privilege on public.items')])
     await sql('GRANT USAGE ON SCHEMA public TO reader; GRANT SELECT ON items TO reader')
@@ -346,12 +423,16 @@ describe('validation', () => {
     expect(await validate({ 'database.sslmode': 'require' })).toEqual([])
     expect(await validate({ 'database.sslmode': 'verify-ca' })).toEqual([problem('database.hostname', 'certificate')])
     expect(await validate({ ...trusted, 'database.sslmode': 'verify-ca' })).toEqual([])
-    expect(await validate({ ...trusted, 'database.sslmode': 'verify-full' })).toEqual([problem('database.hostname', 'altnames')])
+    expect(await validate({ ...trusted, 'database.sslmode': 'verify-full' })).toEqual([
+      problem('database.hostname', 'altnames')
+    ])
   })
 
   test('asks for wal_level=logical', async () => {
     const server = await startTestPostgres({ settings: { wal_level: 'replica' } })
-    const problems = validate({ ...loginOf(server, 'postgres'), 'database.sslmode': 'prefer' }).finally(() => server.dispose())
+    const problems = validate({ ...loginOf(server, 'postgres'), 'database.sslmode': 'prefer' }).finally(() =>
+      server.dispose()
+    )
     expect(await problems).toContainEqual(problem('database.hostname', 'wal_level is replica'))
   })
 })

@@ -270,7 +270,13 @@ const cases: Readonly<Partial<Record<ConditionId, Case>>> = {
   },
   'job-fails': {
     at: (n) => {
-      const job = { name: 'totals', state: n ? 'failed' : 'running', restarts: n, error: n ? 'No permission.' : null, details: {} }
+      const job = {
+        name: 'totals',
+        state: n ? 'failed' : 'running',
+        restarts: n,
+        error: n ? 'No permission.' : null,
+        details: {}
+      }
       return [gauge('gregor_job_failing', n, 'name="totals"'), { jobs: { value: [job as unknown as JobStatus] } }]
     }
   },

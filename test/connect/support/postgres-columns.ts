@@ -114,7 +114,10 @@ export const createSampleTables = `
   CREATE TABLE specials (id serial PRIMARY KEY, free numeric, scaled numeric(5,1));`
 
 const rowOf = (index: number) => `(DEFAULT, ${singles.map((samples) => literal(samples[index])).join(', ')})`
-const arrays = scalars.map(([type, ...values]) => `ARRAY[${values.map(literal).join(', ')}${type === 'mood' || type === 'ltree' ? '' : ', NULL'}]::${type}[]`)
+const arrays = scalars.map(
+  ([type, ...values]) =>
+    `ARRAY[${values.map(literal).join(', ')}${type === 'mood' || type === 'ltree' ? '' : ', NULL'}]::${type}[]`
+)
 
 export const insertSampleRows = `
   INSERT INTO singles VALUES ${[1, 2, 3, 4, 5].map(rowOf).join(', ')};

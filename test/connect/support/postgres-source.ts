@@ -27,7 +27,11 @@ export const loginOf = ({ host, port, user, password }: TestPostgres, database: 
 })
 
 export const sourceContext = (settings: Settings, options?: ContextOptions): TestContext =>
-  testContext(postgresPlugins.find(({ name }) => name === (settings['connector.class'] ?? 'postgres-source'))!, settings, options)
+  testContext(
+    postgresPlugins.find(({ name }) => name === (settings['connector.class'] ?? 'postgres-source'))!,
+    settings,
+    options
+  )
 
 export interface RunOptions extends ContextOptions {
   readonly offsets?: readonly SourceOffset[]
@@ -81,7 +85,9 @@ export class SourceRun {
   /** Waits for the records, and returns each as its operation and its row, such as `c 1,Ada`. */
   async changes(count: number): Promise<string[]> {
     await this.until(`the source has ${count} records`, () => this.records.length >= count)
-    return this.values.map((value) => value ? `${value.op} ${Object.values(value.after ?? value.before ?? {}).join(',')}` : 'tombstone')
+    return this.values.map((value) =>
+      value ? `${value.op} ${Object.values(value.after ?? value.before ?? {}).join(',')}` : 'tombstone'
+    )
   }
 
   async stop(): Promise<readonly SourceOffset[]> {
