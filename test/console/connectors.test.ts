@@ -1,0 +1,114 @@
+// The connector pages, with a webhook sink. The tests run in order.
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import type { Page } from 'playwright-core'
+import { permissions } from '../../packages/broker/kafka-api/src/access/permissions.ts'
+import { startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { http, urlOf } from '../support/http.ts'
+import { ServerWithUsers, settingsFor } from '../support/server-with-users.ts'
+import { until } from '../support/until.ts'
+import { consoleUrl, goTo, logIn, useBrowser } from './support/browser.ts'
+import { checkPage } from './support/check-page.ts'
+import { button, cellsOf, field, follow, press, sees } from './support/find.ts'
+
+const browser = useBrowser()
+const users = [{ name: 'viewer', permissions: [permissions.cluster.describe] }]
+const token = 'Bearer t0ps3cret'
+const authorizations: (string | undefined)[] = []
+const receiver = createServer((request, response) => {
+  if (request.method === 'POST') authorizations.push(request.headers.authorization)
+  response.end()
+})
+let cluster: TestCluster
+
+const post = (path: string, json: object) => http(urlOf(cluster) + path, { json, user: 'admin:secret' })
+
+beforeAll(async () => {
+  await once(receiver.listen(0, '127.0.0.1'), 'listening')
+  cluster = await startTestCluster({ brokers: 1, settings: settingsFor(users) })
+  await ServerWithUsers.allow(Number(cluster.bootstrap.split(':')[1]), users)
+  await post('/admin/v1/topics', { topic: 'orders', partitions: 1 })
+  await post('/v1/topics/orders', { id: 1 })
+})
+afterAll(async () => {
+  await cluster?.dispose()
+  receiver.close()
+})
+
+async function openAs(user: string, path: string): Promise<Page> {
+  const page = await browser.open(consoleUrl(cluster, path))
+  await logIn(page, user, 'secret')
+  return page
+}
+
+const noteOf = async (page: Page, label: string) =>
+  page.locator(`[id="${await field(page, label).getAttribute('aria-describedby')}"]`)
+
+test('the form shows errors beside their fields, and creates a connector that runs', async () => {
+  const page = await openAs('admin', '/connectors')
+  await press(page, 'Create connector')
+  await follow(page, 'webhook-sink')
+  await field(page, 'name (required)').fill('hook')
+  await field(page, 'topics').fill('orders')
+  await press(page, 'Create connector')
+  await sees(page.getByRole('alert'), 'The config has 1 error')
+  await sees(await noteOf(page, 'webhook.url (required)'), /required/)
+  await page.keyboard.type(`http://127.0.0.1:${(receiver.address() as AddressInfo).port}/`)
+  await field(page, 'webhook.authorization').fill(token)
+  expect(await field(page, 'webhook.authorization').getAttribute('type')).toBe('password')
+
+  await page.getByText('Other keys').click()
+  await field(page, 'New key').fill('webhook.colour=red')
+  await page.keyboard.press('Enter')
+  await page.locator('[aria-invalid=true]').and(field(page, 'webhook.colour')).waitFor()
+  await checkPage(page, 'connector-form')
+  await field(page, 'webhook.colour').clear()
+  await press(page, 'Test connection')
+  await sees(page, 'The config is valid.')
+  await press(page, 'Create connector')
+  await sees(page, /^Running$/)
+  await sees(page, 'webhook.authorization=********')
+  await until('the first request', () => authorizations.length > 0)
+  expect(authorizations).toEqual([token])
+  await checkPage(page, 'connector')
+})
+
+test('an edit adds a transform and keeps the masked secret', async () => {
+  const page = await openAs('admin', '/jobs')
+  await follow(page, 'hook')
+  await press(page, 'Edit')
+  await page.locator('summary', { hasText: 'Transforms' }).click()
+  await field(page, 'transforms').fill('hide')
+  await field(page, 'transforms.hide.type (required)').fill('org.apache.kafka.connect.transforms.MaskField$Value')
+  await field(page, 'transforms.hide.fields (required)').fill('id')
+  await press(page, 'Save')
+  await sees(page, 'transforms.hide.fields=id')
+  await post('/v1/topics/orders', { id: 2 })
+  await until('the second request', () => authorizations.length > 1)
+  expect(new Set(authorizations)).toEqual(new Set([token]))
+})
+
+test('a user who may only describe the cluster sees the connector, but cannot change it', async () => {
+  const page = await openAs('viewer', '/connectors')
+  expect(await cellsOf(page, 'hook')).toEqual(['hook', expect.any(String), 'sink', 'webhook-sink', 'Broker 1', expect.any(String)])
+  await checkPage(page, 'connectors')
+  await goTo(page, '/jobs/hook')
+  await sees(page, 'webhook.url=')
+  await sees(page, 'Missing permission: Alter on the cluster')
+  for (const name of ['Delete', 'Edit', 'Restart', 'Stop', 'Pause'])
+    expect(await button(page, name).getAttribute('aria-disabled')).toBe('true')
+})
+
+test('a connector can be paused, stopped and deleted', async () => {
+  const page = await openAs('admin', '/connectors/hook')
+  await press(page, 'Pause')
+  await sees(page, /^Paused$/)
+  await press(page, 'Stop')
+  await sees(page, /^Stopped$/)
+  await press(page, 'Delete')
+  await field(page, 'Type hook to confirm').fill('hook')
+  await page.keyboard.press('Enter')
+  await sees(page, 'There are no connectors')
+})
