@@ -52,7 +52,7 @@ function describeText({
   error,
   memoryBytes,
   details,
-  tasks: _,
+  tasks,
   groupId,
   stateTopic,
   config,
@@ -65,6 +65,7 @@ function describeText({
     memory: memoryBytes === null ? null : sizeText(memoryBytes),
     group: groupId,
     'state topic': stateTopic,
+    'started tasks': tasks.length,
     details,
     config: Object.fromEntries(plain)
   })
