@@ -23,7 +23,10 @@ const succeeds = (stdout: unknown) => ({ code: 0, stdout, stderr: '' })
 beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'gregor-connectors-command-'))
   const login = 'org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" password="secret";'
-  await writeFile(join(directory, 'login'), `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config=${login}`)
+  await writeFile(
+    join(directory, 'login'),
+    `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config=${login}`
+  )
   postgres = await startTestPostgres()
   cluster = await startTestCluster({ brokers: 1, settings: { ...settingsFor([]), 'connect.file.roots': directory } })
 })
@@ -51,7 +54,10 @@ test('creates a sink from a properties file, and moves its offsets', async () =>
     stderr: expect.stringMatching(/^warning: .*errors\.log\.enable.*\n$/)
   })
   await copied('a\nb\n')
-  expect(await gregor('connectors offsets reset copy')).toMatchObject({ code: 1, stderr: expect.stringMatching(/stop/i) })
+  expect(await gregor('connectors offsets reset copy')).toMatchObject({
+    code: 1,
+    stderr: expect.stringMatching(/stop/i)
+  })
   expect(await gregor('connectors stop copy')).toEqual(succeeds('connector copy: stopped\n'))
   expect(await gregor('connectors offsets show copy')).toEqual(succeeds(expect.stringMatching(/^lines +0 +2$/m)))
   expect(await gregor('connectors offsets set copy lines:0=1')).toMatchObject({ code: 0 })

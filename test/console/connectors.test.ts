@@ -4,7 +4,7 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import type { Page } from 'playwright-core'
-import { permissions } from '../../packages/broker/kafka-api/src/access/permissions.ts'
+import * as permissions from '../../packages/broker/kafka-api/src/access/permissions.ts'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { http, urlOf } from '../support/http.ts'
 import { ServerWithUsers, settingsFor } from '../support/server-with-users.ts'
@@ -81,7 +81,7 @@ test('an edit adds a transform and keeps the masked secret', async () => {
   await press(page, 'Edit')
   await page.locator('summary', { hasText: 'Transforms' }).click()
   await field(page, 'transforms').fill('hide')
-  await field(page, 'transforms.hide.type (required)').fill('org.apache.kafka.connect.transforms.MaskField$Value')
+  await field(page, 'transforms.hide.type (required)').fill('MaskField$Value')
   await field(page, 'transforms.hide.fields (required)').fill('id')
   await press(page, 'Save')
   await sees(page, 'transforms.hide.fields=id')
@@ -92,7 +92,14 @@ test('an edit adds a transform and keeps the masked secret', async () => {
 
 test('a user who may only describe the cluster sees the connector, but cannot change it', async () => {
   const page = await openAs('viewer', '/connectors')
-  expect(await cellsOf(page, 'hook')).toEqual(['hook', expect.any(String), 'sink', 'webhook-sink', 'Broker 1', expect.any(String)])
+  expect(await cellsOf(page, 'hook')).toEqual([
+    'hook',
+    expect.any(String),
+    'sink',
+    'webhook-sink',
+    'Broker 1',
+    expect.any(String)
+  ])
   await checkPage(page, 'connectors')
   await goTo(page, '/jobs/hook')
   await sees(page, 'webhook.url=')

@@ -45,7 +45,7 @@ export function addConnectors(program: Command): void {
       .action(clusterAction(async () => (await lifecycle()).stateChanges[name as keyof typeof stateChanges]))
   }
   ofOne(connectors, 'delete', 'delete a connector, but keep its offsets and the data that it has written')
-    .option('--drop-slot', "also drop a Postgres source's replication slot")
+    .option('--drop-slot', "also drop a Postgres source's replication slot, and delete its offsets")
     .addOption(new Option('--keep-slot', 'keep the slot without asking').conflicts('dropSlot'))
     .action(
       clusterAction(async () => {

@@ -70,6 +70,8 @@ export interface KeyDefinition {
   readonly display_name: string
   readonly dependents: readonly string[]
   readonly order: number
+  /** Kafka Connect reports the allowed values only in a validation, which needs more permissions here. */
+  readonly gregor: { readonly choices: readonly string[] }
 }
 
 export interface KeyValue {

@@ -78,6 +78,7 @@ function definitionsOf(keys: readonly ConfigKey[]): KeyDefinition[] {
     width: 'NONE',
     display_name: key.name,
     dependents: [],
-    order: keys.filter(({ group }) => group === key.group).indexOf(key) + 1
+    order: keys.filter(({ group }) => group === key.group).indexOf(key) + 1,
+    gregor: { choices: key.choices ?? [] }
   }))
 }

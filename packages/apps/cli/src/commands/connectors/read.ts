@@ -1,5 +1,5 @@
 import type { Session } from '@gregor/admin'
-import type { ConnectorInfo, ExpandedConnectors, PluginInfo, Validation } from '@gregor/admin/connect'
+import type { ConnectorInfo, ExpandedConnectors, KeyDefinition, PluginInfo } from '@gregor/admin/connect'
 import { sizeText } from '@gregor/base'
 import { printable } from '@gregor/base/format'
 import { resultText } from '../../format/result-text.ts'
@@ -58,20 +58,17 @@ export async function describe(session: Session, name: string, options: ClientOp
 
 export async function plugins(session: Session, plugin: string | undefined, options: ClientOptions): Promise<Report> {
   const client = new ConnectClient(session, options)
-  // Only a validation reports the allowed values of a key.
-  if (plugin?.trim()) return keysReport(await client.validate({ 'connector.class': plugin }, { connects: false }))
+  if (plugin) return keysReport(await client.call('GET', `/connector-plugins/${encodeURIComponent(plugin)}/config`))
   const all = await client.call<PluginInfo[]>('GET', '/connector-plugins')
   const lines = all.map((one) => `${one.class} (${one.type})\n  ${one.gregor.documentation}`)
   return { json: { plugins: all }, text: lines.join('\n') }
 }
 
-function keysReport({ groups, configs }: Validation): Report {
-  const keys = configs.flatMap(({ definition, value }) =>
-    definition === null ? [] : { ...definition, recommended_values: value.recommended_values }
-  )
-  const keyText = (key: (typeof keys)[number]): string => {
+function keysReport(keys: readonly KeyDefinition[]): Report {
+  const groups = [...new Set(keys.map(({ group }) => group))]
+  const keyText = (key: KeyDefinition): string => {
     const notes = [
-      key.recommended_values.join(' | ') || key.type.toLowerCase(),
+      key.gregor.choices.join(' | ') || key.type.toLowerCase(),
       key.required && 'required',
       key.default_value && `default: ${key.default_value}`
     ]

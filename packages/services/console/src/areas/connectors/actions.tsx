@@ -75,14 +75,17 @@ function DeleteConnector({ status: { name, gregor: details } }: Props) {
       command={gregor('connectors', 'delete', name, slotOption)}
       onAct={remove}
     >
-      <p>The connector stops, and its config is deleted. Its offsets and the data that it has written are kept.</p>
+      <p>
+        The connector stops, and its config is deleted. The data that it has written is kept. A new connector with the
+        same name continues from its offsets.
+      </p>
       {details.leavesBehind !== null && (
         <>
           <Callout tone="warn">
             The connector leaves {details.leavesBehind}. Postgres keeps its write-ahead log for an unused slot, which
             can fill its disk. Keep the slot only if another connector will continue from it.
           </Callout>
-          <Checkbox label="Drop the replication slot" {...bound(dropsSlot)} />
+          <Checkbox label="Drop the replication slot and delete the offsets" {...bound(dropsSlot)} />
         </>
       )}
     </ActDialog>
