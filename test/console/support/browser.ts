@@ -49,7 +49,7 @@ async function watch(context: BrowserContext, origin: string, report: (fault: st
     if (new URL(request.url()).origin !== origin) report(`asked another origin: ${request.url()}`)
   })
   context.on('response', (response) => {
-    const isMissingFile = response.status() === 404 && !/\/(?:api|admin\/v1)\//.test(response.url())
+    const isMissingFile = response.status() === 404 && !/\/(?:api|admin\/v1|connect)\//.test(response.url())
     if (response.status() === 500 || isMissingFile) report(`status ${response.status()} of ${response.url()}`)
   })
   context.on('console', (message) => {

@@ -74,12 +74,13 @@ interface FieldsProps {
 function Fields({ draft, validation, initial }: FieldsProps) {
   const added = useSignal<readonly string[]>([])
   const newKey = useSignal('')
-  const isElsewhere = (key: string): boolean => ['name', 'connector.class', ...added.value].includes(key)
+  const isElsewhere = (key: string): boolean =>
+    added.value.includes(key) || key === 'connector.class' || (key === 'name' && key in initial)
   const entriesIn = (group: string | undefined): Entry[] =>
     validation.configs.filter(({ definition, value }) => definition?.group === group && !isElsewhere(value.name))
   // The order and the open groups are chosen once, so that no field moves while the user types in it.
   const [start] = useState(() => ({
-    first: validation.groups.filter((group) => entriesIn(group).some(isRequired)),
+    first: validation.configs.flatMap(({ definition }) => (definition?.required ? definition.group : [])),
     open: validation.groups.filter((group) => entriesIn(group).some(({ value }) => value.name in initial)),
     others: entriesIn(undefined).map(({ value }) => value.name)
   }))
@@ -110,7 +111,6 @@ function Fields({ draft, validation, initial }: FieldsProps) {
   }
   return (
     <>
-      {!('name' in initial) && <div class="card">{field('name')}</div>}
       {groups.map((group) => (
         <details key={group} class="card" open={start.first.includes(group) || start.open.includes(group)}>
           <summary>{group}</summary>
