@@ -59,6 +59,11 @@ export function s3Keys(defaults: Readonly<Record<string, string>>): ConfigKey[] 
   return keys.map((key) => (key.name in defaults ? { ...key, default: defaults[key.name]! } : key))
 }
 
+export function endpointOf(config: Config): string {
+  const region = config.optional('s3.region') ?? 'us-east-1'
+  return config.optional('store.url') || `https://s3.${region}.amazonaws.com${region.startsWith('cn-') ? '.cn' : ''}`
+}
+
 /** Returns an empty string, or a prefix that ends with a slash. */
 export const prefixOf = (config: Config): string =>
   config

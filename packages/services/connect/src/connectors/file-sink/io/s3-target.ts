@@ -4,7 +4,7 @@ import { openS3Bucket } from '@gregor/tier/io/s3-bucket'
 import type { ConnectorContext } from '../../../kit/index.ts'
 import { SettingError } from '../../../transports/index.ts'
 import type { Target } from '../ports.ts'
-import { prefixOf } from '../s3-keys.ts'
+import { endpointOf, prefixOf } from '../s3-keys.ts'
 
 const TIMEOUT_MS = 30_000
 const READ_BYTES = 4 * 1024 * 1024
@@ -39,12 +39,12 @@ function reworded(error: unknown): never {
 export async function openS3Target({ config, guard }: ConnectorContext): Promise<Target> {
   const region = config.optional('s3.region')
   const pathStyle = 's3.path.style.access.enabled'
-  const domain = region?.startsWith('cn-') ? 'amazonaws.com.cn' : 'amazonaws.com'
+  
   let address: Promise<string> | undefined
   const bucket = openS3Bucket(
     {
       'gregor.tier.bucket': config.string('s3.bucket.name'),
-      'gregor.tier.endpoint': config.optional('store.url') || `https://s3.${region ?? 'us-east-1'}.${domain}`,
+      'gregor.tier.endpoint': endpointOf(config),
       'gregor.tier.region': region,
       'gregor.tier.path.style': config.optional(pathStyle) === undefined ? undefined : config.boolean(pathStyle),
       // With these keys and an empty environment, the client has no other source of credentials.
