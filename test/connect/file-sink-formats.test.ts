@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { parseJson } from '@gregor/schemas'
+import { SeededRandom } from '@gregor/simulator'
 import { afterAll, describe, expect, test } from '@jest/globals'
 import { logicalTypes, type Schema, type Value } from '../../packages/services/connect/src/kit/index.ts'
 import { decimalBytes } from '../../packages/services/connect/src/values/index.ts'
@@ -23,7 +24,8 @@ async function write(config: Record<string, string>, contents: readonly Content[
 }
 
 async function readBoth(contents: readonly Content[], rejections?: string[]) {
-  const paths = await Promise.all(['parquet', 'avro'].map((format) => write({ format }, contents, rejections)))
+  const paths: string[] = []
+  for (const format of ['parquet', 'avro']) paths.push(await write({ format }, contents, rejections))
   const [parquet, avro] = await readInPython(paths)
   return { parquet: parquet!, avro: avro! }
 }
@@ -98,6 +100,39 @@ describe('Parquet and Avro', () => {
       for (const compression of ['none', 'gzip', 'snappy']) paths.push(await write({ format, compression }, contents))
     const expected = { id: contents.map(({ value }) => String(value[0])), text: contents.map(({ value }) => value[1]) }
     for (const file of await readInPython(paths)) expect(file.columns).toEqual(expected)
+  })
+
+  test('keep random nested values, with nulls and empty lists at every level', async () => {
+    const random = new SeededRandom(1)
+    /** Returns a schema, and a generator of values with their text in Python. */
+    function draw(depth: number): [Schema, () => [Value, string]] {
+      const optional = random.chance(0.6)
+      const [schema, present] = drawPresent(depth)
+      return [{ ...schema, optional }, () => (optional && random.chance(0.25) ? [null, 'None'] : present())]
+    }
+    function drawPresent(depth: number): ReturnType<typeof draw> {
+      const kind = random.pick(depth === 0 ? ['boolean', 'int64'] : ['array', 'array', 'struct', 'boolean'])
+      if (kind === 'boolean') return [of(kind), () => (random.chance(0.5) ? [true, 'True'] : [false, 'False'])]
+      if (kind === 'int64') return [of(kind), () => random.pick<[Value, string]>([[0, '0'], [-7, '-7'], [2n ** 62n, String(2n ** 62n)]])!]
+      const [[first, nextFirst], [second, nextSecond]] = [draw(depth - 1), draw(depth - 1)]
+      function list(): [Value, string] {
+        const items = Array.from({ length: random.pick([0, 1, 3])! }, nextFirst)
+        return [items.map(([value]) => value), `[${items.map(([, text]) => text).join(', ')}]`]
+      }
+      function pair(): [Value, string] {
+        const [a, b] = [nextFirst(), nextSecond()]
+        return [[a[0], b[0]], `{'a': ${a[1]}, 'b': ${b[1]}}`]
+      }
+      return kind === 'array' ? [of(kind, { items: first }), list] : [struct({ a: first, b: second }), pair]
+    }
+    const count = 60 * Number(process.env['CONNECT_ROUNDS'] ?? 1)
+    const drawn = Object.fromEntries(Array.from({ length: count }, (_, at) => [`c${at}`, draw(at % 5)]))
+    const schema = struct(mapValues(drawn, ([it]) => it))
+    const rows = Array.from({ length: 100 }, () => Object.values(drawn).map(([, next]) => next()))
+    const { parquet, avro } = await readBoth(rows.map((row) => ({ valueSchema: schema, value: row.map(([value]) => value) })))
+    const expected = Object.keys(drawn).map((_, at) => rows.map((row) => (row[at]![0] === null ? null : row[at]![1])))
+    expect(Object.values(parquet.columns)).toEqual(expected)
+    expect(Object.values(avro.columns)).toEqual(expected)
   })
 
   test('infer columns from plain JSON without losing later fields or digits', async () => {

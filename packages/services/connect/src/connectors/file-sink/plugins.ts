@@ -6,7 +6,8 @@ import { checkS3, s3Keys } from './s3-keys.ts'
 import type { SinkSettings } from './settings.ts'
 
 async function loadS3(settingsOf: (config: Config) => SinkSettings): Promise<Sink> {
-  const [{ fileSink }, { openS3Target }] = await Promise.all([import('./io/sink.ts'), import('./io/s3-target.ts')])
+  const { fileSink } = await import('./io/sink.ts')
+  const { openS3Target } = await import('./io/s3-target.ts')
   return fileSink(settingsOf, openS3Target)
 }
 
@@ -19,10 +20,8 @@ export const fileSinkPlugins: readonly Plugin[] = [
     check: (config) => [...checkTransport(config), ...checkFiles(config)],
     brokerOf: brokerOfTransport,
     async load() {
-      const [{ fileSink }, { openDirectoryTarget }] = await Promise.all([
-        import('./io/sink.ts'),
-        import('./directory-target.ts')
-      ])
+      const { fileSink } = await import('./io/sink.ts')
+      const { openDirectoryTarget } = await import('./directory-target.ts')
       return fileSink(fileSettings, openDirectoryTarget)
     }
   },
