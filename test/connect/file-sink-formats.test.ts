@@ -3,10 +3,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { parseJson } from '@gregor/schemas'
-import { SeededRandom } from '@gregor/simulator'
+
 import { afterAll, describe, expect, test } from '@jest/globals'
 import { logicalTypes, type Schema, type Value } from '../../packages/services/connect/src/kit/index.ts'
 import { decimalBytes } from '../../packages/services/connect/src/values/index.ts'
+import { seededRandom } from '../support/seeded-random.ts'
 import { type Content, filesBelow, loadSink, readInPython, runSink } from './support/file-sink.ts'
 
 const root = mkdtempSync(join(tmpdir(), 'gregor-formats-'))
@@ -103,20 +104,22 @@ describe('Parquet and Avro', () => {
   })
 
   test('keep random nested values, with nulls and empty lists at every level', async () => {
-    const random = new SeededRandom(1)
+    const random = seededRandom()
+    const chance = (probability: number) => random.int(100) < 100 * probability
+    const pick = <Item>(items: readonly Item[]): Item => items[random.int(items.length)]!
     /** Returns a schema, and a generator of values with their text in Python. */
     function draw(depth: number): [Schema, () => [Value, string]] {
-      const optional = random.chance(0.6)
+      const optional = chance(0.6)
       const [schema, present] = drawPresent(depth)
-      return [{ ...schema, optional }, () => (optional && random.chance(0.25) ? [null, 'None'] : present())]
+      return [{ ...schema, optional }, () => (optional && chance(0.25) ? [null, 'None'] : present())]
     }
     function drawPresent(depth: number): ReturnType<typeof draw> {
-      const kind = random.pick(depth === 0 ? ['boolean', 'int64'] : ['array', 'array', 'struct', 'boolean'])
-      if (kind === 'boolean') return [of(kind), () => (random.chance(0.5) ? [true, 'True'] : [false, 'False'])]
-      if (kind === 'int64') return [of(kind), () => random.pick<[Value, string]>([[0, '0'], [-7, '-7'], [2n ** 62n, String(2n ** 62n)]])!]
+      const kind = pick(depth === 0 ? ['boolean', 'int64'] : ['array', 'array', 'struct', 'boolean'])
+      if (kind === 'boolean') return [of(kind), () => (chance(0.5) ? [true, 'True'] : [false, 'False'])]
+      if (kind === 'int64') return [of(kind), () => pick<[Value, string]>([[0, '0'], [-7, '-7'], [2n ** 62n, String(2n ** 62n)]])]
       const [[first, nextFirst], [second, nextSecond]] = [draw(depth - 1), draw(depth - 1)]
       function list(): [Value, string] {
-        const items = Array.from({ length: random.pick([0, 1, 3])! }, nextFirst)
+        const items = Array.from({ length: pick([0, 1, 3]) }, nextFirst)
         return [items.map(([value]) => value), `[${items.map(([, text]) => text).join(', ')}]`]
       }
       function pair(): [Value, string] {

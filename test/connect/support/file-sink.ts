@@ -4,6 +4,7 @@ import { join, relative } from 'node:path'
 import { promisify } from 'node:util'
 import { fileSinkPlugins } from '../../../packages/services/connect/src/connectors/file-sink/plugins.ts'
 import type { Sink, SinkContext, SinkRecord } from '../../../packages/services/connect/src/kit/index.ts'
+import { writeHalving } from '../../../packages/services/connect/src/runtime/sink/halving.ts'
 import type { TestStore } from '../../support/seaweed.ts'
 import { repository } from '../../support/sources.ts'
 import { type ContextOptions, testContext } from './context.ts'
@@ -33,8 +34,12 @@ export async function runSink(sink: Sink, context: SinkContext, contents: readon
     const records = contents
       .map((content, offset) => ({ topic: 'orders', keySchema: null, key: null, valueSchema: null, origin: { ...partition, offset }, ...content }))
       .slice(position?.offset)
-    const [durable] = await writer.write({ records, ends: [{ ...partition, offset: contents.length }] })
-    return durable?.offset
+    let durable: number | undefined
+    await writeHalving({ records, ends: [{ ...partition, offset: contents.length }] }, {
+      write: async (batch) => void (durable = (await writer.write(batch))[0]?.offset),
+      reject: context.reject
+    })
+    return durable
   } finally {
     await writer.close()
   }

@@ -120,6 +120,11 @@ export interface SinkWriter {
    * halves the batch until it finds the record.
    */
   write(batch: SinkBatch): Promise<readonly KafkaOffset[]>
+  /**
+   * Makes all buffered records durable, and returns the same as `write`. It is called before the task stops at a bad
+   * record or at lost data, because the operator may then skip ahead, past records that were only buffered.
+   */
+  flush?(): Promise<readonly KafkaOffset[]>
   /** Releases resources. Buffered records are read again by the successor. */
   close(): Promise<void>
 }

@@ -111,10 +111,9 @@ export class PlannedSet implements FileSet {
   }
 
   /** Returns undefined if the record's file has been written. */
-  add(record: SinkRecord): OpenFile | undefined {
+  add({ record, row }: PreparedRecord): OpenFile | undefined {
     const planned = this.#fileOf(record.origin.offset)
     if (!this.#missing.has(planned)) return undefined
-    const row = this.format.prepare(rowOf(record))
     let file = this.files.get(planned.path)
     if (file === undefined) this.files.set(planned.path, (file = new OpenFile(planned.path, this.#spool)))
     this.sizeBytes += file.add(row)

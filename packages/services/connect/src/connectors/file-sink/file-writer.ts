@@ -10,7 +10,6 @@ import {
 } from '../../kit/index.ts'
 import { type FileSet, type FileSetParts, GrowingSet, PlannedSet } from './file-set.ts'
 import { Layout } from './layout.ts'
-import type { OpenFile } from './open-file.ts'
 import { PartitionFiles } from './partition-files.ts'
 import type { Spool, Target } from './ports.ts'
 import { parseProgress } from './progress.ts'
@@ -64,38 +63,41 @@ export class FileWriter implements SinkWriter {
   }
 
   async write({ records, ends }: SinkBatch): Promise<KafkaOffset[]> {
-    const nowMs = this.#context.clock.wallMs()
-    const touched = new Set<OpenFile | undefined>()
-    for (const record of records) {
-      try {
-        touched.add(this.#add(record, nowMs))
-      } catch (error) {
-        if (!(error instanceof RecordError)) throw error
-        await this.#context.reject(record, error)
-      }
-    }
-    for (const file of touched) file?.spool()
+    this.#add(records)
     await this.#parts.spool.relieve()
-    const advanced = new Set(ends.map((end) => this.#partitionOf(end)))
     for (const end of ends) this.#partitionOf(end).advance(end.offset)
     this.#closeDue()
-    for (const partition of await this.#publishClosed()) advanced.add(partition)
-    this.#context.report({ ...this.#figures, spooledBytes: this.#total((set) => set.sizeBytes) })
-    return [...advanced].map(({ identity: { topic, partition }, durable }) => ({ topic, partition, offset: durable }))
+    return this.#publish(ends.map((end) => this.#partitionOf(end)))
+  }
+
+  flush(): Promise<KafkaOffset[]> {
+    for (const partition of this.#partitions.values()) partition.close()
+    return this.#publish([])
   }
 
   close(): Promise<void> {
     return this.#parts.spool.close()
   }
 
-  #add(record: SinkRecord, nowMs: number): OpenFile | undefined {
+  /** Adds nothing if one of the records is bad. */
+  #add(records: readonly SinkRecord[]): void {
+    const nowMs = this.#context.clock.wallMs()
     const { tombstones } = this.#parts.settings
-    if (record.value !== null || tombstones === 'write') return this.#partitionOf(record.origin).add(record, nowMs)
-    if (tombstones === 'fail') {
+    const kept = tombstones === 'write' ? records : records.filter(({ value }) => value !== null)
+    if (tombstones === 'fail' && kept.length < records.length) {
       throw new RecordError('The record is a tombstone. Set behavior.on.null.values to say what should happen to it.')
     }
-    this.#figures.tombstonesIgnored++
-    return undefined
+    const partitions = kept.map(({ origin }) => this.#partitionOf(origin))
+    const prepared = kept.map((record, at) => partitions[at]!.prepare(record, nowMs))
+    const touched = new Set(prepared.map((record, at) => partitions[at]!.add(record, nowMs)))
+    for (const file of touched) file?.spool()
+    this.#figures.tombstonesIgnored += records.length - kept.length
+  }
+
+  async #publish(advanced: readonly PartitionFiles[]): Promise<KafkaOffset[]> {
+    const changed = new Set([...advanced, ...(await this.#publishClosed())])
+    this.#context.report({ ...this.#figures, spooledBytes: this.#total((set) => set.sizeBytes) })
+    return [...changed].map(({ identity: { topic, partition }, durable }) => ({ topic, partition, offset: durable }))
   }
 
   #partitionOf(origin: KafkaOffset): PartitionFiles {

@@ -1,6 +1,6 @@
 import type { Clock } from '@gregor/base'
 import type { KafkaOffset, SinkRecord } from '../../kit/index.ts'
-import { type FileSetParts, GrowingSet, PlannedSet, rowOf } from './file-set.ts'
+import { type FileSetParts, GrowingSet, PlannedSet, type PreparedRecord, rowOf } from './file-set.ts'
 import { untilScheduled } from './local-time.ts'
 import type { OpenFile } from './open-file.ts'
 import type { ClosedSet } from './publish.ts'
@@ -28,22 +28,23 @@ export class PartitionFiles {
     return (this.closed[0]?.set ?? this.open)?.first ?? this.#next
   }
 
-  /** Returns the file that took the record. After a RecordError, the record is in no file. */
-  add(record: SinkRecord, nowMs: number): OpenFile | undefined {
-    const { offset, topic, partition } = record.origin
-    if (offset < this.#next)
-      throw new Error(`The offsets of ${topic}-${partition} went back from ${this.#next} to ${offset}.`)
-    this.advance(offset)
-    if (this.open instanceof PlannedSet) return this.open.add(record)
+  /** Changes nothing, and throws a RecordError if the record cannot be written. */
+  prepare(record: SinkRecord, nowMs: number): PreparedRecord {
+    if (this.open instanceof PlannedSet && record.origin.offset < this.open.plan.end) {
+      // The plan has already chosen the file.
+      return { record, row: this.open.format.prepare(rowOf(record)), timeMs: NaN, directory: '' }
+    }
     const { layout, format } = this.#parts
     const timeMs = layout.timeOf(record, nowMs)
-    const prepared = {
-      record,
-      timeMs,
-      directory: layout.directoryOf(record, timeMs),
-      row: format.prepare(rowOf(record))
-    }
-    if (this.open?.endsBefore(timeMs)) this.close()
+    return { record, row: format.prepare(rowOf(record)), timeMs, directory: layout.directoryOf(record, timeMs) }
+  }
+
+  /** Returns the file that took the record. */
+  add(prepared: PreparedRecord, nowMs: number): OpenFile | undefined {
+    const { offset } = prepared.record.origin
+    this.advance(offset)
+    if (this.open instanceof PlannedSet) return this.open.add(prepared)
+    if (this.open?.endsBefore(prepared.timeMs)) this.close()
     const set = this.open ?? new GrowingSet(this.#parts, offset, this.#deadline(nowMs))
     this.open = set
     const file = set.add(prepared)

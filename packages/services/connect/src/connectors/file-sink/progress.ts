@@ -57,7 +57,7 @@ export function parseProgress(text: string): Progress {
 export function fileFinder({ files }: Plan): (offset: number) => PlannedFile {
   const runs = files.flatMap((file) => file.starts.map((start) => ({ start, file }))).sort((a, b) => a.start - b.start)
   let at = 0
-  // Offsets only increase.
+  // The offsets increase, so the search continues from the previous result.
   return (offset) => {
     while ((runs[at + 1]?.start ?? Infinity) <= offset) at++
     return runs[at]!.file

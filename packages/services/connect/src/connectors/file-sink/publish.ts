@@ -1,4 +1,4 @@
-import { Semaphore } from '@gregor/base'
+import { asError, Semaphore } from '@gregor/base'
 import { crc32c } from '@gregor/protocol'
 import type { SinkContext } from '../../kit/index.ts'
 import type { FileSet } from './file-set.ts'
@@ -51,7 +51,10 @@ export async function publish(
 async function encode(set: FileSet, uploads: Upload[]): Promise<Pick<Plan, 'format' | 'files'>> {
   const files = new Map(set.plan?.files.map((file) => [file.path, file]))
   for (const open of set.files.values()) {
-    const { encoded, starts } = await open.encode(set.format)
+    const { encoded, starts } = await open.encode(set.format).catch((cause: unknown) => {
+      // This must not be a RecordError, because the runtime would then pass the batch's records again.
+      throw new Error(`Cannot encode ${open.path} in the spool on the broker's disk: ${asError(cause).message}`, { cause })
+    })
     const before = files.get(open.path) ?? { path: open.path, starts, checksums: [] }
     const file = { ...before, checksums: [...new Set([...before.checksums, checksumOf(encoded)])] }
     files.set(file.path, file)

@@ -2,6 +2,7 @@ import { Consumer, type FetchPosition, logPlace, offsetsAt, retry, without } fro
 import {
   type AssignedPartition,
   DataLossError,
+  RecordError,
   type Sink,
   type SinkBatch,
   type SinkContext,
@@ -52,6 +53,9 @@ export class SinkTask {
     const writer = await sink.open(this.#sinkContext())
     try {
       while (!this.#parts.kafka.stopping.aborted) await this.#step(writer)
+    } catch (error) {
+      if (error instanceof RecordError || error instanceof DataLossError) this.#commits.advance((await writer.flush?.()) ?? [])
+      throw error
     } finally {
       // The offsets before a bad record are committed too, so that the task restarts at that record.
       await Promise.allSettled([this.#commits.commitOffsets(), writer.close()])

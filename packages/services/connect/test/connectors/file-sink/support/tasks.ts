@@ -5,6 +5,8 @@ import { fileKeys, fileSettings } from '../../../../src/connectors/file-sink/key
 import type { Chunk, Spool, Target } from '../../../../src/connectors/file-sink/ports.ts'
 import { Config, type SinkContext, type SinkRecord, type Value } from '../../../../src/kit/index.ts'
 
+import { writeHalving } from '../../../../src/runtime/sink/halving.ts'
+
 export const NOON = Date.parse('2026-03-28T12:00:00Z')
 
 export const recordOf = (offset: number, more: Partial<SinkRecord> = {}, partition = 0): SinkRecord => ({
@@ -92,7 +94,7 @@ export class World {
       stopping: new AbortController().signal,
       clock: { wallMs: () => this.nowMs, monotonicMs: () => this.nowMs },
       report: (details) => void Object.assign(this.details, details),
-      reject: async (_, error) => void this.rejected.push(error.message),
+      
       state: {
         get: (key) => this.state.get(key),
         put: async (entries) => {
@@ -114,7 +116,12 @@ export class World {
     const write = async (records: readonly SinkRecord[] = [], end?: number): Promise<number[]> => {
       const ends = new Map(records.map(({ origin }) => [origin.partition, { ...origin, offset: origin.offset + 1 }]))
       if (end !== undefined) ends.set(0, { topic: 'orders', partition: 0, offset: end })
-      return (await writer.write({ records, ends: [...ends.values()] })).map(({ offset }) => offset)
+      const durable: number[] = []
+      await writeHalving({ records, ends: [...ends.values()] }, {
+        write: async (batch) => void durable.push(...(await writer.write(batch)).map(({ offset }) => offset)),
+        reject: async (_, error) => void this.rejected.push(error.message)
+      })
+      return durable
     }
     return { position: position?.offset ?? committed ?? 0, write, writer }
   }

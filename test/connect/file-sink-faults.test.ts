@@ -1,0 +1,151 @@
+// Runs the S3 sink through faults while transactions are written, and then compares the bucket with the topic.
+// CONNECT_ROUNDS repeats the faults.
+import { setTimeout as wait } from 'node:timers/promises'
+import { type ClientContext, Producer } from '@gregor/client'
+import { listAll } from '@gregor/tier/bucket'
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { clientContext, signalTask, taskProcesses } from '../sql/support/continuous.ts'
+import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { startTestStore, type TestStore } from '../support/seaweed.ts'
+import { seededRandom } from '../support/seeded-random.ts'
+import { until } from '../support/until.ts'
+import { ConnectClient } from './support/connect.ts'
+import { bucketKeys } from './support/file-sink.ts'
+
+const rounds = Number(process.env['CONNECT_ROUNDS'] ?? 1)
+const random = seededRandom(rounds)
+const PARTITIONS = 4
+const HOUR = 3_600_000
+let cluster: TestCluster
+let store: TestStore
+let kafka: ClientContext
+let connect: ConnectClient
+
+beforeAll(async () => {
+  await Promise.all([startTestCluster().then((it) => (cluster = it)), startTestStore().then((it) => (store = it))])
+  kafka = clientContext(cluster)
+  connect = new ConnectClient(cluster)
+})
+
+afterAll(async () => {
+  kafka.cluster.close()
+  await Promise.all([cluster.dispose(), store.dispose()])
+})
+
+const configFor = (topic: string, more: Record<string, string>) => ({
+  'connector.class': 's3-sink',
+  ...bucketKeys(store),
+  topics: topic,
+  format: 'json',
+  ...more
+})
+
+async function linesOf(topic: string): Promise<string[]> {
+  const lines: string[] = []
+  for (const { key } of await listAll(store.bucket, `topics/${topic}/`))
+    lines.push(...String(await store.bucket.get(key)).trimEnd().split('\n'))
+  return lines
+}
+
+/** Commits and aborts transactions whose records have times in three different hours. */
+async function writeUntil(signal: AbortSignal): Promise<void> {
+  const producer = new Producer(kafka, { transaction: { transactionalId: 'writer' } })
+  await producer.initTransactions()
+  while (!signal.aborted) {
+    producer.beginTransaction()
+    for (let count = 1 + random.int(30); count > 0; count--) {
+      const timestamp = Date.now() - random.int(3) * HOUR
+      producer.append('events', random.int(PARTITIONS), { key: null, value: Buffer.from('{}'), timestamp })
+    }
+    await producer.flush()
+    await (random.int(5) === 0 ? producer.abortTransaction() : producer.commitTransaction())
+    await wait(30)
+  }
+}
+
+/** Waits until the connector's current process has written a file, and a random moment longer. Returns its broker. */
+async function untilWriting(): Promise<number> {
+  const before = (await connect.status('lake')).gregor.details['lastFile']
+  const { gregor } = await connect.until('lake', ({ gregor: { state, details } }) => state === 'running' && Boolean(details['lastFile']) && details['lastFile'] !== before)
+  await wait(random.int(200))
+  return gregor.broker!
+}
+
+function signalProcess(broker: number, signal: NodeJS.Signals): void {
+  const pids = taskProcesses(cluster, broker, 'connector-process')
+  expect(pids).toHaveLength(1)
+  signalTask(pids[0]!, signal)
+}
+
+const faults: Record<string, (broker: number) => Promise<void>> = {
+  killProcess: async (broker) => signalProcess(broker, 'SIGKILL'),
+  async killBroker(broker) {
+    await killBroker(cluster, broker)
+    await cluster.start(broker)
+    await cluster.ready(60_000)
+  },
+  async freezeUntilSuccessorWrites(broker) {
+    const pids = [...taskProcesses(cluster, broker, 'connector-process'), cluster.process(broker).pid!]
+    for (const pid of pids) signalTask(pid, 'SIGSTOP')
+    try {
+      const other = new ConnectClient(cluster, { broker: (broker % 3) + 1 })
+      await other.until('lake', ({ gregor }) => gregor.broker !== broker && Number(gregor.details['filesWritten']) > 0)
+    } finally {
+      for (const pid of pids) signalTask(pid, 'SIGCONT')
+    }
+  },
+  async stopBucketAndChangeConfig() {
+    await store.kill()
+    await connect.until('lake', ({ gregor }) => /cannot be reached|closed the connection/.test(gregor.error ?? ''))
+    await store.start()
+    await connect.ok('PATCH /connectors/lake/config', { 'tasks.max': String(1 + random.int(3)), timezone: `Etc/GMT+${1 + random.int(9)}` })
+  }
+}
+
+test(
+  'every offset is in exactly one file after kills, a freeze and an outage of the bucket',
+  async () => {
+    await connect.createTopic('events', PARTITIONS)
+    await connect.create(
+      'lake',
+      configFor('events', {
+        'tasks.max': '2',
+        'partition.by': 'hour',
+        'file.max.age.ms': '300',
+        transforms: 'origin',
+        'transforms.origin.type': 'org.apache.kafka.connect.transforms.InsertField$Value',
+        'transforms.origin.partition.field': 'partition',
+        'transforms.origin.offset.field': 'offset'
+      })
+    )
+    const stop = new AbortController()
+    const writing = writeUntil(stop.signal)
+    writing.catch(() => {})
+    try {
+      for (let round = 0; round < rounds; round++) for (const fault of Object.values(faults)) await fault(await untilWriting())
+      await untilWriting()
+    } finally {
+      stop.abort()
+      await writing
+    }
+    await connect.until('lake', ({ gregor }) => gregor.lag === 0)
+    const expected = (await connect.read('events')).map(({ partition, offset }) => `${partition}:${offset}`).sort()
+    const written = await until('all records are in the bucket', async () => {
+      const lines = await linesOf('events')
+      return lines.length >= expected.length ? lines : undefined
+    })
+    const origins = written.map((line) => JSON.parse(line) as { partition: number; offset: number })
+    expect(expected.length).toBeGreaterThan(100)
+    expect(origins.map(({ partition, offset }) => `${partition}:${offset}`).sort()).toEqual(expected)
+  },
+  180_000 * rounds
+)
+
+test('the records before a bad one are written before the task stops, so that skipping it loses nothing else', async () => {
+  await connect.createTopic('strict')
+  for (const value of ['{"at":0}', '{"at":1}', '{"at":"never"}']) await connect.write('strict', value)
+  await connect.create('strict', configFor('strict', { 'partition.by': 'day', 'timestamp.field': 'at' }))
+  const { gregor } = await connect.until('strict', (status) => status.gregor.error !== null)
+  expect(gregor.error).toMatch(/offset 2.*timestamp\.field/)
+  expect(await linesOf('strict')).toEqual(['{"at":0}', '{"at":1}'])
+})
