@@ -43,7 +43,11 @@ const configFor = (topic: string, more: Record<string, string>) => ({
 async function linesOf(topic: string): Promise<string[]> {
   const lines: string[] = []
   for (const { key } of await listAll(store.bucket, `topics/${topic}/`))
-    lines.push(...String(await store.bucket.get(key)).trimEnd().split('\n'))
+    lines.push(
+      ...String(await store.bucket.get(key))
+        .trimEnd()
+        .split('\n')
+    )
   return lines
 }
 
@@ -66,7 +70,11 @@ async function writeUntil(signal: AbortSignal): Promise<void> {
 /** Waits until the connector's current process has written a file, and a random moment longer. Returns its broker. */
 async function untilWriting(): Promise<number> {
   const before = (await connect.status('lake')).gregor.details['lastFile']
-  const { gregor } = await connect.until('lake', ({ gregor: { state, details } }) => state === 'running' && Boolean(details['lastFile']) && details['lastFile'] !== before)
+  const { gregor } = await connect.until(
+    'lake',
+    ({ gregor: { state, details } }) =>
+      state === 'running' && Boolean(details['lastFile']) && details['lastFile'] !== before
+  )
   await wait(random.int(200))
   return gregor.broker!
 }
@@ -98,7 +106,10 @@ const faults: Record<string, (broker: number) => Promise<void>> = {
     await store.kill()
     await connect.until('lake', ({ gregor }) => /cannot be reached|closed the connection/.test(gregor.error ?? ''))
     await store.start()
-    await connect.ok('PATCH /connectors/lake/config', { 'tasks.max': String(1 + random.int(3)), timezone: `Etc/GMT+${1 + random.int(9)}` })
+    await connect.ok('PATCH /connectors/lake/config', {
+      'tasks.max': String(1 + random.int(3)),
+      timezone: `Etc/GMT+${1 + random.int(9)}`
+    })
   }
 }
 
@@ -122,7 +133,8 @@ test(
     const writing = writeUntil(stop.signal)
     writing.catch(() => {})
     try {
-      for (let round = 0; round < rounds; round++) for (const fault of Object.values(faults)) await fault(await untilWriting())
+      for (let round = 0; round < rounds; round++)
+        for (const fault of Object.values(faults)) await fault(await untilWriting())
       await untilWriting()
     } finally {
       stop.abort()

@@ -19,7 +19,9 @@ async function write(config: Record<string, string>, contents: readonly Content[
   const given = { directory, 'file.max.records': String(contents.length - rejections.length), ...config }
   const { sink, context } = await loadSink('file-sink', given, { tolerates: true })
   await runSink(sink, context, contents).finally(() => context.stop())
-  expect(context.rejected.map(({ error }) => error.message)).toEqual(rejections.map((it) => expect.stringContaining(it)))
+  expect(context.rejected.map(({ error }) => error.message)).toEqual(
+    rejections.map((it) => expect.stringContaining(it))
+  )
   expect(filesBelow(directory)).toHaveLength(1)
   return join(directory, filesBelow(directory)[0]!)
 }
@@ -36,13 +38,20 @@ const named = (type: string, name: string) => of(type, { name })
 const struct = (fields: Record<string, Schema>, more: object = {}) =>
   of('struct', { fields: Object.entries(fields).map(([name, schema]) => ({ name, schema })), ...more })
 const decimal = (scale: number, precision?: number) =>
-  of('bytes', { name: logicalTypes.decimal, parameters: { scale: String(scale), ...(precision && { 'connect.decimal.precision': String(precision) }) } })
-const json = (...lines: string[]): Content[] => lines.map((line) => ({ value: (parseJson(line) as { value: Value }).value }))
+  of('bytes', {
+    name: logicalTypes.decimal,
+    parameters: { scale: String(scale), ...(precision && { 'connect.decimal.precision': String(precision) }) }
+  })
+const json = (...lines: string[]): Content[] =>
+  lines.map((line) => ({ value: (parseJson(line) as { value: Value }).value }))
 const mapValues = <From, To>(object: Record<string, From>, change: (value: From) => To) =>
   Object.fromEntries(Object.entries(object).map(([name, value]) => [name, change(value)]))
 
 const variable = struct({ scale: of('int32'), value: of('bytes') }, { name: 'io.debezium.data.VariableScaleDecimal' })
-const point = struct({ x: of('int32', { optional: false }), tags: of('array', { items: of('string') }) }, { name: 'geo.Point' })
+const point = struct(
+  { x: of('int32', { optional: false }), tags: of('array', { items: of('string') }) },
+  { name: 'geo.Point' }
+)
 const big = '-1234567890123456789012345678.0123456789'
 
 /** For each column: the schema, a value, the type in pyarrow, the value in Python, and the value in fastavro if it differs. */
@@ -61,22 +70,65 @@ const columns: Record<string, [Schema, Value, string, string, string?]> = {
   variable: [variable, [3, decimalBytes('1.250', 3)!], 'string', '1.250'],
   date: [named('int32', logicalTypes.date), -1, 'date32[day]', '1969-12-31'],
   time: [named('int32', logicalTypes.time), 3_600_001, 'time32[ms]', '01:00:00.001000'],
-  instant: [named('int64', logicalTypes.timestamp), 1_700_000_000_123, 'timestamp[ms, tz=UTC]', '2023-11-14 22:13:20.123000+00:00'],
+  instant: [
+    named('int64', logicalTypes.timestamp),
+    1_700_000_000_123,
+    'timestamp[ms, tz=UTC]',
+    '2023-11-14 22:13:20.123000+00:00'
+  ],
   day: [named('int32', 'io.debezium.time.Date'), 20_000, 'date32[day]', '2024-10-04'],
   micro_time: [named('int64', 'io.debezium.time.MicroTime'), 1, 'time64[us]', '00:00:00.000001'],
-  local: [named('int64', 'io.debezium.time.MicroTimestamp'), 1_700_000_000_123_456n, 'timestamp[us]', '2023-11-14 22:13:20.123456'],
-  nanos: [named('int64', 'io.debezium.time.NanoTimestamp'), 1000, 'timestamp[ns]', '1970-01-01 00:00:00.000001', '1000'],
-  zoned: [named('string', 'io.debezium.time.ZonedTimestamp'), '1969-12-31T23:00:00.000001-00:30', 'timestamp[us, tz=UTC]', '1969-12-31 23:30:00.000001+00:00'],
-  point: [point, [1, ['a', null]], 'struct<x: int32 not null, tags: list<element: string>>', "{'x': 1, 'tags': ['a', None]}"],
+  local: [
+    named('int64', 'io.debezium.time.MicroTimestamp'),
+    1_700_000_000_123_456n,
+    'timestamp[us]',
+    '2023-11-14 22:13:20.123456'
+  ],
+  nanos: [
+    named('int64', 'io.debezium.time.NanoTimestamp'),
+    1000,
+    'timestamp[ns]',
+    '1970-01-01 00:00:00.000001',
+    '1000'
+  ],
+  zoned: [
+    named('string', 'io.debezium.time.ZonedTimestamp'),
+    '1969-12-31T23:00:00.000001-00:30',
+    'timestamp[us, tz=UTC]',
+    '1969-12-31 23:30:00.000001+00:00'
+  ],
+  point: [
+    point,
+    [1, ['a', null]],
+    'struct<x: int32 not null, tags: list<element: string>>',
+    "{'x': 1, 'tags': ['a', None]}"
+  ],
   points: [
     of('array', { items: point }),
     [[1, []], null, [2, null]],
     'list<element: struct<x: int32 not null, tags: list<element: string>>>',
     "[{'x': 1, 'tags': []}, None, {'x': 2, 'tags': None}]"
   ],
-  grid: [of('array', { items: of('array', { items: of('int64') }) }), [[1], [], null], 'list<element: list<element: int64>>', '[[1], [], None]'],
-  by_name: [of('map', { keys: of('string'), values: of('int32') }), new Map([['a', null]]), "map<string, int32 ('by_name')>", "[('a', None)]", "{'a': None}"],
-  by_id: [of('map', { keys: of('int32'), values: of('string') }), new Map([[1, 'a']]), "map<int32, string ('by_id')>", "[(1, 'a')]", "[{'key': 1, 'value': 'a'}]"],
+  grid: [
+    of('array', { items: of('array', { items: of('int64') }) }),
+    [[1], [], null],
+    'list<element: list<element: int64>>',
+    '[[1], [], None]'
+  ],
+  by_name: [
+    of('map', { keys: of('string'), values: of('int32') }),
+    new Map([['a', null]]),
+    "map<string, int32 ('by_name')>",
+    "[('a', None)]",
+    "{'a': None}"
+  ],
+  by_id: [
+    of('map', { keys: of('int32'), values: of('string') }),
+    new Map([[1, 'a']]),
+    "map<int32, string ('by_id')>",
+    "[(1, 'a')]",
+    "[{'key': 1, 'value': 'a'}]"
+  ],
   empty: [struct({}), [], 'string', '{}']
 }
 const valueSchema = struct(mapValues(columns, ([schema]) => schema))
@@ -95,7 +147,10 @@ describe('Parquet and Avro', () => {
 
   test('can be read with each compression, across many row groups and blocks', async () => {
     const schema = struct({ id: of('int64', { optional: false }), text: of('string') })
-    const contents = Array.from({ length: 9000 }, (_, id) => ({ valueSchema: schema, value: [id, id % 3 ? null : String(id).repeat(600)] }))
+    const contents = Array.from({ length: 9000 }, (_, id) => ({
+      valueSchema: schema,
+      value: [id, id % 3 ? null : String(id).repeat(600)]
+    }))
     const paths: string[] = []
     for (const format of ['parquet', 'avro'])
       for (const compression of ['none', 'gzip', 'snappy']) paths.push(await write({ format, compression }, contents))
@@ -116,7 +171,16 @@ describe('Parquet and Avro', () => {
     function drawPresent(depth: number): ReturnType<typeof draw> {
       const kind = pick(depth === 0 ? ['boolean', 'int64'] : ['array', 'array', 'struct', 'boolean'])
       if (kind === 'boolean') return [of(kind), () => (chance(0.5) ? [true, 'True'] : [false, 'False'])]
-      if (kind === 'int64') return [of(kind), () => pick<[Value, string]>([[0, '0'], [-7, '-7'], [2n ** 62n, String(2n ** 62n)]])]
+      if (kind === 'int64')
+        return [
+          of(kind),
+          () =>
+            pick<[Value, string]>([
+              [0, '0'],
+              [-7, '-7'],
+              [2n ** 62n, String(2n ** 62n)]
+            ])
+        ]
       const [[first, nextFirst], [second, nextSecond]] = [draw(depth - 1), draw(depth - 1)]
       function list(): [Value, string] {
         const items = Array.from({ length: pick([0, 1, 3]) }, nextFirst)
@@ -132,14 +196,17 @@ describe('Parquet and Avro', () => {
     const drawn = Object.fromEntries(Array.from({ length: count }, (_, at) => [`c${at}`, draw(at % 5)]))
     const schema = struct(mapValues(drawn, ([it]) => it))
     const rows = Array.from({ length: 100 }, () => Object.values(drawn).map(([, next]) => next()))
-    const { parquet, avro } = await readBoth(rows.map((row) => ({ valueSchema: schema, value: row.map(([value]) => value) })))
+    const { parquet, avro } = await readBoth(
+      rows.map((row) => ({ valueSchema: schema, value: row.map(([value]) => value) }))
+    )
     const expected = Object.keys(drawn).map((_, at) => rows.map((row) => (row[at]![0] === null ? null : row[at]![1])))
     expect(Object.values(parquet.columns)).toEqual(expected)
     expect(Object.values(avro.columns)).toEqual(expected)
   })
 
   test('infer columns from plain JSON without losing later fields or digits', async () => {
-    const ids = (from: number) => JSON.stringify(Object.fromEntries(Array.from({ length: 150 }, (_, at) => [from + at, 1])))
+    const ids = (from: number) =>
+      JSON.stringify(Object.fromEntries(Array.from({ length: 150 }, (_, at) => [from + at, 1])))
     const { parquet, avro } = await readBoth(
       json(
         `{"id":9007199254740993,"ratio":1,"exact":0.1,"mixed":1,"never":null,"nested":{"a":[]},"blank":{},"ids":${ids(0)}}`,
@@ -168,7 +235,10 @@ describe('Parquet and Avro', () => {
   })
 
   test('put values that are not objects into one column, and keep fields with unusual names apart', async () => {
-    const { parquet, avro } = await readBoth([...json('"text"', '{"a.b":1,"a_b":2,"":3,"1ü":4}'), { valueSchema: of('int32'), value: 5 }])
+    const { parquet, avro } = await readBoth([
+      ...json('"text"', '{"a.b":1,"a_b":2,"":3,"1ü":4}'),
+      { valueSchema: of('int32'), value: 5 }
+    ])
     const second = (text: string) => [null, text, null]
     const value = ['text', null, '5']
     expect(parquet.columns).toEqual({ value, 'a.b': second('1'), a_b: second('2'), '': second('3'), '1ü': second('4') })
@@ -177,8 +247,19 @@ describe('Parquet and Avro', () => {
 
   test('write records of alternating schemas with the newest one, and keep removed fields', async () => {
     const required = { optional: false }
-    const older = struct({ id: of('int32', required), price: decimal(1, 5), code: of('int32'), removed: of('string', required) }, { version: 1 })
-    const newer = struct({ added: of('string', { ...required, default: 'none' }), id: of('int64', required), price: decimal(3, 5), code: of('string') }, { version: 2 })
+    const older = struct(
+      { id: of('int32', required), price: decimal(1, 5), code: of('int32'), removed: of('string', required) },
+      { version: 1 }
+    )
+    const newer = struct(
+      {
+        added: of('string', { ...required, default: 'none' }),
+        id: of('int64', required),
+        price: decimal(3, 5),
+        code: of('string')
+      },
+      { version: 2 }
+    )
     const { parquet, avro } = await readBoth([
       { valueSchema: newer, value: ['new', 2n ** 60n, decimalBytes('1.234', 3)!, 'x'] },
       { valueSchema: older, value: [1, decimalBytes('9999.9', 1)!, 7, 'old'] }
@@ -195,15 +276,27 @@ describe('Parquet and Avro', () => {
 
   test('reject a record that does not fit its column, and write the others', async () => {
     const schema = struct({ id: of('int32', { optional: false }), price: decimal(0, 2), at: columns['zoned']![0] })
-    const values = [[null, null, null], [1, decimalBytes('100', 0)!, null], [2, null, 'noon'], [3, decimalBytes('99', 0)!, null]]
+    const values = [
+      [null, null, null],
+      [1, decimalBytes('100', 0)!, null],
+      [2, null, 'noon'],
+      [3, decimalBytes('99', 0)!, null]
+    ]
     const contents = values.map((value) => ({ valueSchema: schema, value }))
-    const { parquet, avro } = await readBoth(contents, ['The field id has a null', 'more than the 2 digits', 'ISO 8601'])
+    const { parquet, avro } = await readBoth(contents, [
+      'The field id has a null',
+      'more than the 2 digits',
+      'ISO 8601'
+    ])
     expect([parquet.columns['id'], avro.columns['id']]).toEqual([['3'], ['3']])
   })
 })
 
 describe('CSV', () => {
-  const contents = json('{"=name":"=1+1","n":-1.5,"zip":"01234"}', '{"=name":"a;\\"b\\"\\nc","n":null,"zip":"","more":{"a":[1]}}')
+  const contents = json(
+    '{"=name":"=1+1","n":-1.5,"zip":"01234"}',
+    '{"=name":"a;\\"b\\"\\nc","n":null,"zip":"","more":{"a":[1]}}'
+  )
 
   test('keeps text from becoming a formula or a number in a spreadsheet', async () => {
     expect(readFileSync(await write({ format: 'csv', 'csv.delimiter': ';' }, contents), 'utf8')).toBe(
@@ -213,18 +306,26 @@ describe('CSV', () => {
 
   test('has the unchanged values for other programs, also with gzip and for a null in a single column', async () => {
     const config = { format: 'csv', 'csv.for.spreadsheets': 'false', compression: 'gzip' }
-    const paths = [await write(config, contents), await write(config, json('{"a":null}', '{"a":1}')), await write(config, typed)]
+    const paths = [
+      await write(config, contents),
+      await write(config, json('{"a":null}', '{"a":1}')),
+      await write(config, typed)
+    ]
     const [plain, single, all] = await readInPython(paths)
     expect(plain!.columns['=name']).toEqual(['=1+1', 'a;"b"\nc'])
     expect(single!.columns).toEqual({ a: [null, '1'] })
-    for (const name of ['long', 'date', 'instant', 'local', 'price']) expect(all!.columns[name]![0]).toBe(columns[name]![3])
+    for (const name of ['long', 'date', 'instant', 'local', 'price'])
+      expect(all!.columns[name]![0]).toBe(columns[name]![3])
   })
 })
 
 test('JSON lines keep all digits, and show logical types in readable form', async () => {
   const line = '{"id":9007199254740993,"price":1.10,"text":"a\\nb"}'
   const schema = struct({ price: decimal(2), date: columns['date']![0] })
-  const path = await write({ compression: 'gzip' }, [...json(line), { valueSchema: schema, value: [decimalBytes('1.5', 2)!, 0] }])
+  const path = await write({ compression: 'gzip' }, [
+    ...json(line),
+    { valueSchema: schema, value: [decimalBytes('1.5', 2)!, 0] }
+  ])
   expect(path).toMatch(/orders\+0\+0000000000\.json\.gz$/)
   expect(String(gunzipSync(readFileSync(path)))).toBe(`${line}\n{"price":1.50,"date":"1970-01-01"}\n`)
 })

@@ -14,7 +14,10 @@ const pathOf = (hour: number) => `orders/year=1970/month=01/day=01/hour=0${hour}
 describe.each(['local', 'sftp', 'ftp', 'ftps'] as const)('with transport=%s', (transport) => {
   let server: FileServer
   const state = new Map<string, string>()
-  const read = () => Object.fromEntries(filesBelow(server.directory).map((path) => [path, readFileSync(join(server.directory, path), 'utf8')]))
+  const read = () =>
+    Object.fromEntries(
+      filesBelow(server.directory).map((path) => [path, readFileSync(join(server.directory, path), 'utf8')])
+    )
   const written = { [pathOf(0)]: '0\n2\n', [pathOf(1)]: '1\n3\n' }
 
   beforeAll(async () => void (server = await startFileServer(transport)))
@@ -28,7 +31,11 @@ describe.each(['local', 'sftp', 'ftp', 'ftps'] as const)('with transport=%s', (t
 
   test("a successor completes its predecessor's files, and removes the temporary one", async () => {
     const dyingAfterFiles = ({ state: real }: SinkContext) => ({
-      state: { ...real, put: (entries: Parameters<typeof real.put>[0]) => (state.size > 0 ? Promise.reject(new Error('killed')) : real.put(entries)) }
+      state: {
+        ...real,
+        put: (entries: Parameters<typeof real.put>[0]) =>
+          state.size > 0 ? Promise.reject(new Error('killed')) : real.put(entries)
+      }
     })
     await expect(run(contents, dyingAfterFiles)).rejects.toThrow('killed')
     // The second file goes back to the state of an interrupted upload.
@@ -47,7 +54,10 @@ describe.each(['local', 'sftp', 'ftp', 'ftps'] as const)('with transport=%s', (t
   })
 
   test('validation reports a missing directory', async () => {
-    const { sink, context } = await loadSink('file-sink', { ...server.config, directory: join(server.directory, 'missing') })
+    const { sink, context } = await loadSink('file-sink', {
+      ...server.config,
+      directory: join(server.directory, 'missing')
+    })
     expect(await sink.validate(context)).toEqual([{ key: 'directory', message: expect.stringContaining('missing') }])
   })
 })

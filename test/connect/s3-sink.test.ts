@@ -38,7 +38,9 @@ async function proxy(intercept: (incoming: IncomingMessage, response: ServerResp
     if (await intercept(incoming, response)) return
     const { method, url, headers } = incoming
     const outgoing = request({ host: '127.0.0.1', port: store.port, method, path: url, headers })
-    incoming.pipe(outgoing).on('response', (result) => result.pipe(response.writeHead(result.statusCode!, result.headers)))
+    incoming
+      .pipe(outgoing)
+      .on('response', (result) => result.pipe(response.writeHead(result.statusCode!, result.headers)))
   }
   const server = createServer((incoming, response) => void handle(incoming, response)).listen(0, '127.0.0.1')
   await once(server, 'listening')
@@ -49,21 +51,46 @@ async function proxy(intercept: (incoming: IncomingMessage, response: ServerResp
 describe("under Confluent's class name", () => {
   const format = (name: string) => ({ 'format.class': `io.confluent.connect.s3.format.${name}Format` })
   const fields = [
-    { name: 'price', schema: { type: 'bytes', optional: false, name: logicalTypes.decimal, parameters: { scale: '2' } } },
+    {
+      name: 'price',
+      schema: { type: 'bytes', optional: false, name: logicalTypes.decimal, parameters: { scale: '2' } }
+    },
     { name: 'day', schema: { type: 'int32', optional: false, name: logicalTypes.date } },
     { name: 'city', schema: { type: 'string', optional: false } }
   ] as const
   const valueSchema: Schema = { type: 'struct', optional: false, fields }
-  const order = { valueSchema, value: [Buffer.from([1, 0]), 3, 'São Paulo & <more>+?#%'], timestamp: Date.parse('2026-01-02T03:00Z') }
-  const partitioner = (name: string) => ({ 'partitioner.class': `io.confluent.connect.storage.partitioner.${name}Partitioner` })
+  const order = {
+    valueSchema,
+    value: [Buffer.from([1, 0]), 3, 'São Paulo & <more>+?#%'],
+    timestamp: Date.parse('2026-01-02T03:00Z')
+  }
+  const partitioner = (name: string) => ({
+    'partitioner.class': `io.confluent.connect.storage.partitioner.${name}Partitioner`
+  })
 
   test.each([
     [format('avro.Avro'), 'partition=0/orders+0+0000000000.avro'],
     [format('parquet.Parquet'), 'partition=0/orders+0+0000000000.snappy.parquet'],
-    [{ ...format('json.Json'), 's3.compression.type': 'gzip', 'file.delim': '-', 'filename.offset.zero.pad.width': '2' }, 'partition=0/orders-0-00.json.gz'],
-    [{ ...format('json.Json'), ...partitioner('Field'), 'partition.field.name': 'city,day' }, 'city=São Paulo & <more>+?#%/day=3/orders+0+0000000000.json'],
     [
-      { ...format('json.Json'), ...partitioner('Daily'), 'timestamp.extractor': 'Record', timezone: 'America/Los_Angeles' },
+      {
+        ...format('json.Json'),
+        's3.compression.type': 'gzip',
+        'file.delim': '-',
+        'filename.offset.zero.pad.width': '2'
+      },
+      'partition=0/orders-0-00.json.gz'
+    ],
+    [
+      { ...format('json.Json'), ...partitioner('Field'), 'partition.field.name': 'city,day' },
+      'city=São Paulo & <more>+?#%/day=3/orders+0+0000000000.json'
+    ],
+    [
+      {
+        ...format('json.Json'),
+        ...partitioner('Daily'),
+        'timestamp.extractor': 'Record',
+        timezone: 'America/Los_Angeles'
+      },
       'year=2026/month=01/day=01/orders+0+0000000000.json'
     ]
   ])('%j gives the object %s, which a second run recognizes', async (config, name) => {
@@ -75,8 +102,16 @@ describe("under Confluent's class name", () => {
 
   test.each([
     [format('json.Json'), order, '{"price":"AQA=","day":3,"city":"São Paulo & <more>+?#%"}\n'],
-    [{ ...format('json.Json'), 'json.decimal.format': 'NUMERIC' }, order, '{"price":2.56,"day":3,"city":"São Paulo & <more>+?#%"}\n'],
-    [{ ...format('bytearray.ByteArray'), 'format.bytearray.separator': '\r\n' }, { value: Buffer.from('raw') }, 'raw\r\n']
+    [
+      { ...format('json.Json'), 'json.decimal.format': 'NUMERIC' },
+      order,
+      '{"price":2.56,"day":3,"city":"São Paulo & <more>+?#%"}\n'
+    ],
+    [
+      { ...format('bytearray.ByteArray'), 'format.bytearray.separator': '\r\n' },
+      { value: Buffer.from('raw') },
+      'raw\r\n'
+    ]
   ])("%j writes values in the original's form", async (config, content, text) => {
     const { sink, context, objects } = await load(config, CONFLUENT)
     await runSink(sink, context, [content, content, content])
@@ -120,8 +155,14 @@ test('writes to a store that rejects If-None-Match', async () => {
 describe('validation', () => {
   test.each([
     [{}, []],
-    [{ 's3.bucket.name': 'missing' }, [{ key: 's3.bucket.name', message: expect.stringContaining('correct s3.bucket.name') }]],
-    [{ 'aws.secret.access.key': 'wrong' }, [{ key: 'aws.access.key.id', message: expect.stringMatching(/Check aws.access.key.id and its secret\.$/) }]]
+    [
+      { 's3.bucket.name': 'missing' },
+      [{ key: 's3.bucket.name', message: expect.stringContaining('correct s3.bucket.name') }]
+    ],
+    [
+      { 'aws.secret.access.key': 'wrong' },
+      [{ key: 'aws.access.key.id', message: expect.stringMatching(/Check aws.access.key.id and its secret\.$/) }]
+    ]
   ])("of %j reports problems under the connector's own keys", async (config, problems) => {
     const { sink, context } = await load(config)
     expect(await sink.validate(context)).toEqual(problems)
@@ -131,7 +172,9 @@ describe('validation', () => {
     let requests = 0
     const elsewhere = await proxy(() => ++requests < 0)
     const { sink, context } = await load(
-      await proxy(({ url }, response) => Boolean(response.writeHead(307, { location: elsewhere['store.url'] + url! }).end()))
+      await proxy(({ url }, response) =>
+        Boolean(response.writeHead(307, { location: elsewhere['store.url'] + url! }).end())
+      )
     )
     expect(await sink.validate(context)).toEqual([expect.objectContaining({ message: expect.stringContaining('307') })])
     expect(requests).toBe(0)
@@ -143,7 +186,10 @@ describe('the guard', () => {
     let requests = 0
     const config = await proxy(() => ++requests < 0)
     const { sink, context } = await load(config)
-    const guard = { ...context.guard, address: (host: string, port: number) => Promise.reject(new Error(`denied http://${host}:${port}`)) }
+    const guard = {
+      ...context.guard,
+      address: (host: string, port: number) => Promise.reject(new Error(`denied http://${host}:${port}`))
+    }
     await expect(sink.open({ ...context, guard })).rejects.toThrow(`denied ${config['store.url']}`)
     expect(requests).toBe(0)
   })

@@ -26,19 +26,33 @@ export async function loadSink(name: string, config: Readonly<Record<string, str
 }
 
 /** Runs one task over partition 0 of `orders`, from the position that the sink asks for. Returns the durable offset. */
-export async function runSink(sink: Sink, context: SinkContext, contents: readonly Content[]): Promise<number | undefined> {
+export async function runSink(
+  sink: Sink,
+  context: SinkContext,
+  contents: readonly Content[]
+): Promise<number | undefined> {
   const partition = { topic: 'orders', partition: 0 }
   const writer = await sink.open(context)
   try {
     const [position] = await writer.assign([{ ...partition, topicId: 'first' }], [])
     const records = contents
-      .map((content, offset) => ({ topic: 'orders', keySchema: null, key: null, valueSchema: null, origin: { ...partition, offset }, ...content }))
+      .map((content, offset) => ({
+        topic: 'orders',
+        keySchema: null,
+        key: null,
+        valueSchema: null,
+        origin: { ...partition, offset },
+        ...content
+      }))
       .slice(position?.offset)
     let durable: number | undefined
-    await writeHalving({ records, ends: [{ ...partition, offset: contents.length }] }, {
-      write: async (batch) => void (durable = (await writer.write(batch))[0]?.offset),
-      reject: context.reject
-    })
+    await writeHalving(
+      { records, ends: [{ ...partition, offset: contents.length }] },
+      {
+        write: async (batch) => void (durable = (await writer.write(batch))[0]?.offset),
+        reject: context.reject
+      }
+    )
     return durable
   } finally {
     await writer.close()

@@ -18,6 +18,9 @@ interface Upload {
   readonly encoded: EncodedFile
 }
 
+/** Encoding takes much memory and is limited by the CPU, so the tasks of a process take turns. */
+const encoding = new Semaphore(1)
+
 const checksumOf = (file: Pick<EncodedFile, 'sizeBytes' | 'crc32c'>): string => `${file.sizeBytes}:${file.crc32c}`
 
 /**
@@ -51,10 +54,14 @@ export async function publish(
 async function encode(set: FileSet, uploads: Upload[]): Promise<Pick<Plan, 'format' | 'files'>> {
   const files = new Map(set.plan?.files.map((file) => [file.path, file]))
   for (const open of set.files.values()) {
-    const { encoded, starts } = await open.encode(set.format).catch((cause: unknown) => {
-      // This must not be a RecordError, because the runtime would then pass the batch's records again.
-      throw new Error(`Cannot encode ${open.path} in the spool on the broker's disk: ${asError(cause).message}`, { cause })
-    })
+    const { encoded, starts } = await encoding
+      .run(() => open.encode(set.format))
+      .catch((cause: unknown) => {
+        // This must not be a RecordError, because the runtime would then pass the batch's records again.
+        throw new Error(`Cannot encode ${open.path} in the spool on the broker's disk: ${asError(cause).message}`, {
+          cause
+        })
+      })
     const before = files.get(open.path) ?? { path: open.path, starts, checksums: [] }
     const file = { ...before, checksums: [...new Set([...before.checksums, checksumOf(encoded)])] }
     files.set(file.path, file)

@@ -90,8 +90,7 @@ const forms: readonly (readonly [key: string, pattern: RegExp, expected: string]
 export function checkS3(config: Config): Problem[] {
   return forms.flatMap(([key, pattern, expected]) => {
     const value = config.optional(key)
-    // A reference to a secret is resolved only when a task starts.
-    if (value === undefined || value.includes('${')) return []
+    if (value === undefined) return []
     const isValid = pattern.test(value) && (key !== 'store.url' || value === '' || URL.canParse(value))
     return isValid ? [] : [{ key, message: `${key} must be ${expected}.` }]
   })

@@ -54,7 +54,8 @@ export class SinkTask {
     try {
       while (!this.#parts.kafka.stopping.aborted) await this.#step(writer)
     } catch (error) {
-      if (error instanceof RecordError || error instanceof DataLossError) this.#commits.advance((await writer.flush?.()) ?? [])
+      if (error instanceof RecordError || error instanceof DataLossError)
+        this.#commits.advance((await writer.flush?.()) ?? [])
       throw error
     } finally {
       // The offsets before a bad record are committed too, so that the task restarts at that record.

@@ -2,7 +2,13 @@ import { expect, test } from '@jest/globals'
 import { checkConfig, configOf } from '../../../src/config/index.ts'
 import { endpointOf } from '../../../src/connectors/file-sink/s3-keys.ts'
 
-const bucket = { name: 'lake', topics: 'orders', 's3.bucket.name': 'lake', 'aws.access.key.id': 'id', 'aws.secret.access.key': 'secret' }
+const bucket = {
+  name: 'lake',
+  topics: 'orders',
+  's3.bucket.name': 'lake',
+  'aws.access.key.id': 'id',
+  'aws.secret.access.key': 'secret'
+}
 const short = { ...bucket, 'connector.class': 's3-sink' }
 const confluent = {
   ...bucket,
@@ -18,11 +24,18 @@ const timeBased = {
   'path.format': "'year'=YYYY/'month'=MM",
   timezone: 'Etc/UTC'
 }
-const problemsOf = (config: object) => checkConfig(new Map(Object.entries(config))).map(({ key, isWarning }) => (isWarning ? `warning ${key}` : key))
+const problemsOf = (config: object) =>
+  checkConfig(new Map(Object.entries(config))).map(({ key, isWarning }) => (isWarning ? `warning ${key}` : key))
 
 test("accepts a usual config for Confluent's connector, and warns about keys without an effect", () => {
   expect(problemsOf(short)).toEqual([])
-  const usual = { ...timeBased, locale: 'en', 's3.part.size': '5242880', 'schema.compatibility': 'NONE', 'parquet.codec': 'gzip' }
+  const usual = {
+    ...timeBased,
+    locale: 'en',
+    's3.part.size': '5242880',
+    'schema.compatibility': 'NONE',
+    'parquet.codec': 'gzip'
+  }
   expect(problemsOf(usual).sort()).toEqual(['warning locale', 'warning parquet.codec', 'warning s3.part.size'])
 })
 

@@ -39,7 +39,7 @@ function reworded(error: unknown): never {
 export async function openS3Target({ config, guard }: ConnectorContext): Promise<Target> {
   const region = config.optional('s3.region')
   const pathStyle = 's3.path.style.access.enabled'
-  
+
   let address: Promise<string> | undefined
   const bucket = openS3Bucket(
     {

@@ -94,7 +94,7 @@ export class World {
       stopping: new AbortController().signal,
       clock: { wallMs: () => this.nowMs, monotonicMs: () => this.nowMs },
       report: (details) => void Object.assign(this.details, details),
-      
+
       state: {
         get: (key) => this.state.get(key),
         put: async (entries) => {
@@ -117,10 +117,13 @@ export class World {
       const ends = new Map(records.map(({ origin }) => [origin.partition, { ...origin, offset: origin.offset + 1 }]))
       if (end !== undefined) ends.set(0, { topic: 'orders', partition: 0, offset: end })
       const durable: number[] = []
-      await writeHalving({ records, ends: [...ends.values()] }, {
-        write: async (batch) => void durable.push(...(await writer.write(batch)).map(({ offset }) => offset)),
-        reject: async (_, error) => void this.rejected.push(error.message)
-      })
+      await writeHalving(
+        { records, ends: [...ends.values()] },
+        {
+          write: async (batch) => void durable.push(...(await writer.write(batch)).map(({ offset }) => offset)),
+          reject: async (_, error) => void this.rejected.push(error.message)
+        }
+      )
       return durable
     }
     return { position: position?.offset ?? committed ?? 0, write, writer }
