@@ -1,0 +1,254 @@
+import { describe, expect, test } from '@jest/globals'
+import avsc from 'avsc'
+import { framePayload, readPayload, type SchemaType } from '@gregor/schemas'
+import { compileCodec } from '@gregor/schemas/engine'
+import { seededRandom } from '../../../../../test/support/seeded-random.ts'
+import { logicalTypes, RecordError, type Schema, type StructSchema, type Value } from '../../src/kit/index.ts'
+import { decimalBytes, plainJson } from '../../src/values/index.ts'
+import { converterOf, FakeRegistry } from '../support/conversion.ts'
+import { DataGenerator } from '../support/generated-data.ts'
+
+const AVRO = 'io.confluent.connect.avro.AvroConverter'
+const PROTOBUF = 'io.confluent.connect.protobuf.ProtobufConverter'
+const JSON_SCHEMA = 'io.confluent.connect.json.JsonSchemaConverter'
+const rounds = 40 * Number(process.env['CONNECT_ROUNDS'] ?? 1)
+
+const row: StructSchema = {
+  type: 'struct',
+  name: 'shop.orders.Value',
+  optional: true,
+  fields: [
+    { name: 'id', schema: { type: 'int16', optional: false } },
+    { name: 'status', schema: { type: 'string', optional: true, default: 'new' } },
+    { name: 'total', schema: { type: 'bytes', optional: true, name: logicalTypes.decimal, version: 1, parameters: { scale: '2' } } }
+  ]
+}
+const envelope: StructSchema = {
+  type: 'struct',
+  name: 'shop.orders.Envelope',
+  optional: false,
+  fields: [
+    { name: 'before', schema: row },
+    { name: 'after', schema: row }
+  ]
+}
+const change: Value = [null, [7, null, decimalBytes('-12.50', 2)!]]
+
+async function roundTrip(name: string, schema: Schema, value: Value, options = {}) {
+  const registry = new FakeRegistry()
+  const converter = converterOf(name, options, registry)
+  const bytes = (await converter.encode('orders', schema, value))!
+  const read = await converter.decode('orders', bytes, [])
+  return { bytes, read, json: plainJson(read.schema, read.value), source: registry.schemas[0]! }
+}
+
+/** Reads a value that the registry's own codec has encoded from JSON. */
+async function readWith(converter: string, type: SchemaType, text: string, json: string, message?: string) {
+  const registry = new FakeRegistry()
+  const id = registry.add(type, text)
+  const codec = compileCodec(registry.schemas[0]!)
+  const payload = codec.ok ? codec.value.encode(json, { message }) : codec
+  if (!payload.ok) throw new Error(payload.error.message)
+  const { schema, value } = await converterOf(converter, {}, registry).decode('orders', framePayload(id, payload.value), [])
+  return { schema, json: plainJson(schema, value) }
+}
+
+describe('generated records', () => {
+  test.each(['avro', 'json-schema'])('keep their values through %s', async (name) => {
+    const data = new DataGenerator(seededRandom(1))
+    for (let round = 0; round < rounds; round++) {
+      const schema = data.struct(3)
+      const value = data.value(schema)
+      const { read, json, bytes, source } = await roundTrip(name, schema, value)
+      expect(json).toBe(plainJson(schema, value))
+      expect(read.schema?.type).toBe('struct')
+      const codec = compileCodec(source)
+      const payload = readPayload(source.type, bytes)!
+      if (name === 'avro') expect(read.schema).toEqual(schema)
+      else expect(codec.ok && codec.value.encode(Buffer.from(payload.bytes).toString())).toMatchObject({ ok: true })
+    }
+  })
+
+  test('keep their values through protobuf, except that a null collection becomes empty', async () => {
+    const data = new DataGenerator(seededRandom(2), { nestsCollections: false })
+    const normalized = (json: string): string =>
+      json.replaceAll(/(?<=:)(?:\[\]|\{\})/g, 'null').replaceAll(/\.0*(?=[Z"])|Z(?=")/g, '')
+    for (let round = 0; round < rounds; round++) {
+      const schema = data.struct(3)
+      const value = data.value(schema)
+      const { json } = await roundTrip('protobuf', schema, value)
+      expect(normalized(json)).toBe(normalized(plainJson(schema, value)))
+    }
+  })
+})
+
+describe('Avro', () => {
+  test("registers Confluent's form of a schema, and writes data that avsc reads", async () => {
+    const { source, bytes } = await roundTrip(AVRO, envelope, change)
+    const total = { type: 'bytes', scale: 2, precision: 64, logicalType: 'decimal', 'connect.version': 1, 'connect.name': logicalTypes.decimal, 'connect.parameters': { scale: '2' } }
+    const fields = [
+      { name: 'id', type: { type: 'int', 'connect.type': 'int16' } },
+      { name: 'status', type: [{ type: 'string', 'connect.default': 'new' }, 'null'], default: 'new' },
+      { name: 'total', type: ['null', total], default: null }
+    ]
+    expect(JSON.parse(source.text)).toEqual({
+      type: 'record',
+      name: 'Envelope',
+      namespace: 'shop.orders',
+      'connect.name': 'shop.orders.Envelope',
+      fields: [
+        { name: 'before', type: ['null', { type: 'record', name: 'Value', fields, 'connect.name': 'shop.orders.Value' }], default: null },
+        { name: 'after', type: ['null', 'Value'], default: null }
+      ]
+    })
+    const decoded: unknown = avsc.Type.forSchema(JSON.parse(source.text) as never).fromBuffer(Buffer.from(bytes.subarray(5)))
+    expect(decoded).toEqual({ before: null, after: { id: 7, status: 'new', total: Buffer.from('fb1e', 'hex') } })
+  })
+
+  test('rejects an invalid name unless scrub.invalid.names is set', async () => {
+    const schema: Schema = { type: 'struct', name: 'my-db.2024', optional: false, fields: [{ name: 'größe', schema: row }] }
+    await expect(roundTrip('avro', schema, [null])).rejects.toThrow('scrub.invalid.names')
+    const { source } = await roundTrip('avro', schema, [null], { 'scrub.invalid.names': 'true' })
+    expect(JSON.parse(source.text)).toMatchObject({ name: 'x2024', namespace: 'my_db', fields: [{ name: 'gr_C3_B6_C3_9Fe' }] })
+  })
+
+  const event = JSON.stringify({
+    type: 'record',
+    name: 'Event',
+    fields: [
+      { name: 'kind', type: { type: 'enum', name: 'Kind', symbols: ['A', 'B'] } },
+      { name: 'at', type: { type: 'long', logicalType: 'timestamp-micros' } },
+      { name: 'either', type: ['null', 'int', 'string'] },
+      { name: 'hash', type: { type: 'fixed', name: 'Hash', size: 2 } }
+    ]
+  })
+
+  test.each([
+    [AVRO, '1000001'],
+    ['auto', '"1970-01-01T00:00:01.000001"']
+  ])('reads enums, unions and microseconds with %s', async (name, at) => {
+    const { json } = await readWith(name, 'AVRO', event, '{"kind":"B","at":1000001,"either":"x","hash":"ab"}')
+    expect(json).toBe(`{"kind":"B","at":${at},"either":{"int":null,"string":"x"},"hash":"YWI="}`)
+  })
+
+  test('reads a recursive type without a schema', async () => {
+    const text = '{"type":"record","name":"Node","fields":[{"name":"n","type":"long"},{"name":"next","type":["null","Node"]}]}'
+    const json = '{"n":9007199254740993,"next":{"n":2,"next":null}}'
+    expect(await readWith('avro', 'AVRO', text, json)).toEqual({ schema: null, json })
+  })
+
+  test('writes top-level bytes without a length', async () => {
+    const { bytes, json } = await roundTrip(AVRO, { type: 'bytes', optional: false }, Buffer.from('abc'))
+    expect([Buffer.from(bytes).toString('hex'), json]).toEqual(['0000000001616263', '"YWJj"'])
+  })
+})
+
+describe('Protobuf', () => {
+  const text = `syntax = "proto3"; import "google/protobuf/timestamp.proto"; import "google/protobuf/wrappers.proto";
+    import "confluent/type/decimal.proto";
+    message Other {}
+    message Event { enum Kind { A = 0; B = 1; }
+      Kind kind = 1; optional int32 order_count = 2; oneof target { string mail = 3; int64 phone = 4; }
+      google.protobuf.Timestamp at = 5; map<int64, string> names = 6; uint64 big = 7;
+      google.protobuf.StringValue note = 8; confluent.type.Decimal price = 9; }`
+  const json = '{"phone":0,"at":"2024-01-01T00:00:00.123456789Z","names":{"-9007199254740993":"x"},"note":"","price":{"value":"BA==","scale":3}'
+
+  test('keeps nanoseconds and unsigned integers under a short name', async () => {
+    expect((await readWith('auto', 'PROTOBUF', text, `${json},"big":"18446744073709551615"}`, 'Event')).json).toBe(
+      '{"kind":"A","order_count":null,"mail":null,"phone":0,"at":"2024-01-01T00:00:00.123456789Z","names":{"-9007199254740993":"x"},"big":18446744073709551615,"note":"","price":0.004}'
+    )
+  })
+
+  test("has Confluent's form of oneofs and wrappers under the class name", async () => {
+    expect((await readWith(PROTOBUF, 'PROTOBUF', text, `${json}}`, 'Event')).json).toBe(
+      '{"target_0":{"mail":null,"phone":0},"kind":"A","order_count":null,"at":"2024-01-01T00:00:00.123Z","names":{"-9007199254740993":"x"},"big":0,"note":{"value":""},"price":0.004}'
+    )
+  })
+
+  test('defines a struct that two fields share once, and keeps the scale of a decimal', async () => {
+    const { source, json: read } = await roundTrip(PROTOBUF, envelope, change)
+    expect(source.text.match(/message \w+/g)).toEqual(['message Envelope', 'message Value'])
+    expect(read).toBe('{"before":null,"after":{"id":7,"status":"new","total":-12.50}}')
+  })
+
+  test('writes a primitive in a wrapper message', async () => {
+    expect((await roundTrip(PROTOBUF, { type: 'string', optional: false }, 'line')).json).toBe('"line"')
+  })
+})
+
+describe('JSON Schema', () => {
+  const text = JSON.stringify({
+    type: 'object',
+    properties: { id: { $ref: '#/$defs/id' }, total: { type: ['number', 'null'] } },
+    required: ['id'],
+    $defs: { id: { type: 'integer' } }
+  })
+
+  test('reads declared properties as a struct', async () => {
+    expect(await readWith(JSON_SCHEMA, 'JSON', text, '{"id":9007199254740993}')).toMatchObject({
+      schema: { fields: [{ schema: { type: 'int64', optional: false } }, { schema: { type: 'float64', optional: true } }] },
+      json: '{"id":9007199254740993,"total":null}'
+    })
+  })
+
+  test.each(['{"id":1,"extra":true}', '{"id":1,"total":0.12345678901234567890123}'])('loses nothing of %s', async (json) => {
+    expect(await readWith('auto', 'JSON', text, json)).toEqual({ schema: null, json })
+  })
+})
+
+describe('the registry', () => {
+  test('is asked once for each schema and topic', async () => {
+    const registry = new FakeRegistry()
+    const converter = converterOf('avro', {}, registry)
+    const bytes = (await converter.encode('orders', envelope, change))!
+    const first = await converter.decode('orders', bytes, [])
+    expect(converter.encode('orders', envelope, change)).toEqual(bytes)
+    expect(converter.decode('orders', bytes, [])).toEqual(first)
+    expect(registry.callCount).toBe(2)
+  })
+
+  test.each([
+    ['TopicNameStrategy', 'orders-value'],
+    ['RecordNameStrategy', 'shop.orders.Envelope'],
+    ['TopicRecordNameStrategy', 'orders-shop.orders.Envelope']
+  ])('gets the subject of the %s', async (strategy, subject) => {
+    const registry = new FakeRegistry()
+    const options = { 'value.subject.name.strategy': `io.confluent.kafka.serializers.subject.${strategy}` }
+    await converterOf('avro', options, registry).encode('orders', envelope, change)
+    expect(registry.subjects).toEqual([subject])
+  })
+
+  test.each(['avro', 'auto'])('does not make %s blame the record while it is unavailable', async (name) => {
+    const registry = new FakeRegistry()
+    const bytes = (await converterOf('avro', {}, registry).encode('orders', envelope, change))!
+    const converter = converterOf(name, {}, registry)
+    registry.isDown = true
+    await expect(converter.decode('orders', bytes, [])).rejects.not.toBeInstanceOf(RecordError)
+    registry.isDown = false
+    expect((await converter.decode('orders', bytes, [])).value).toEqual(change)
+  })
+
+  test('finds the schema id in a header', async () => {
+    const registry = new FakeRegistry()
+    const bytes = (await converterOf('avro', {}, registry).encode('orders', envelope, change))!
+    const headers = [{ key: '__value_schema_id', value: bytes.subarray(0, 5) }]
+    expect((await converterOf('auto', {}, registry).decode('orders', bytes.subarray(5), headers)).value).toEqual(change)
+  })
+
+  test.each(['avro', 'protobuf', 'json-schema'])('makes %s fail only with a RecordError for damaged data', async (name) => {
+    const random = seededRandom(3)
+    const data = new DataGenerator(random, { nestsCollections: false })
+    const converter = converterOf(name)
+    const errors = new Set<string>()
+    for (let round = 0; round < rounds / 4; round++) {
+      const schema = data.struct(3)
+      const bytes = (await converter.encode('orders', schema, data.value(schema)))!
+      for (let attempt = 0; attempt < 10; attempt++) {
+        const damaged = Buffer.from(bytes.subarray(0, bytes.length - random.int(2)))
+        damaged[random.int(damaged.length)] = random.int(256)
+        await (async () => converter.decode('orders', damaged, []))().catch((error: Error) => errors.add(error instanceof RecordError ? error.name : error.stack!))
+      }
+    }
+    expect([...errors]).toEqual(['RecordError'])
+  })
+})

@@ -1,0 +1,55 @@
+import { ok } from '@gregor/base'
+import type { SchemaSource, SchemaType } from '@gregor/schemas'
+import { inspectSchema } from '@gregor/schemas/engine'
+import { converterKeys } from '../../src/converters/keys.ts'
+import { type Converter, openConverter } from '../../src/converters/open.ts'
+import type { Registration } from '../../src/converters/registry/calls.ts'
+import { Config, type Plugin } from '../../src/kit/index.ts'
+import { transformKeys } from '../../src/transforms/keys.ts'
+
+export type Given = Readonly<Record<string, string>>
+
+export const pluginNamed = (name: string, type: Plugin['type'] = 'sink'): Plugin => ({
+  name,
+  type,
+  doc: '',
+  keys: [],
+  load: (): never => {
+    throw new Error('not used')
+  }
+})
+
+export function configWith(given: Given, plugin = pluginNamed('test-sink')): Config {
+  const map = new Map(Object.entries(given))
+  return new Config(map, [...converterKeys(plugin, map), ...transformKeys(map)])
+}
+
+/** Stands in for the broker's handlers. Like the real registry, it rejects invalid schemas. */
+export class FakeRegistry {
+  readonly schemas: SchemaSource[] = []
+  readonly subjects: string[] = []
+  callCount = 0
+  isDown = false
+
+  add(type: SchemaType, text: string): number {
+    const source = { type, text, references: [] }
+    const facts = inspectSchema(source)
+    if (!facts.ok) throw new Error(`${facts.error.message}\n${text}`)
+    return this.schemas.push({ ...source, text: facts.value.text })
+  }
+
+  readonly call = async (method: string, input: unknown): Promise<unknown> => {
+    this.callCount++
+    if (this.isDown) throw new Error('The registry is unavailable.')
+    if (method === 'connect.schema') return ok(this.schemas[(input as { tag: { id: number } }).tag.id - 1] ?? null)
+    const { subject, schemaType, schema } = input as Registration
+    this.subjects.push(subject)
+    return this.add(schemaType, schema)
+  }
+}
+
+/** Opens a value converter. The names in `options` lack the prefix `value.converter.`. */
+export function converterOf(name: string, options: Given = {}, registry = new FakeRegistry()): Converter {
+  const prefixed = Object.entries(options).map(([key, value]) => [`value.converter.${key}`, value])
+  return openConverter(configWith({ 'value.converter': name, ...(Object.fromEntries(prefixed) as Given) }), 'value', registry.call)
+}
