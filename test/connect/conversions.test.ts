@@ -81,7 +81,6 @@ test.each(Object.entries(cases))("writes the same records as Kafka Connect's cla
   const different = results.filter(
     ({ one, ours, theirs }) => JSON.stringify(comparable(ours, one)) !== JSON.stringify(comparable(theirs, one))
   )
-  if (process.env['DUMP']) process.getBuiltinModule('fs').appendFileSync(process.env['DUMP'], different.map((d) => JSON.stringify({n:_name,...d}) + '\n').join(''))
   expect(different.slice(0, 2)).toEqual([])
   expect(results.filter(({ ours }) => ours !== null && 'topic' in ours).length).toBeGreaterThan(some.length / 4)
 })

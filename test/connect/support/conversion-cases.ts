@@ -66,18 +66,23 @@ function fieldTransform(): Given {
   return transform['type']!.includes('Hoist') ? transform : { ...transform, 'replace.null.with.default': flag() }
 }
 
+const isMask = (transform: Given): boolean => transform['type']!.includes('Mask')
+
 function structCase(): Case {
   const schema = { ...data.struct(), optional: flag() === 'true' }
   const transform = fieldTransform()
-  // Kafka masks a decimal with a zero of the wrong scale, which its converter then rejects.
-  if (transform['type']!.includes('Mask') && envelope(schema).includes('Decimal')) return structCase()
-  return { ...base, key: envelope(schema), value: data.pick([envelope(schema), envelope(schema), null]), transform }
+  const [key, value] = [envelope(schema), data.pick([envelope(schema), envelope(schema), null])]
+  // Kafka cannot mask a tombstone, and it masks a decimal with a zero of the wrong scale.
+  const differs = isMask(transform) && [key, value].some((text) => text === null || /Decimal|"payload":null/.test(text))
+  return differs ? structCase() : { ...base, key, value, transform }
 }
 
 function schemalessCase(): Case {
   const member = (): string => data.pick(['1', '2.5', '"x"', 'true', 'null', '[1]', '{"a":1,"b":{"a":null}}'])
   const json = (): string => data.pick([`{"a":${member()},"b":${member()}}`, `{"c":${member()},"a.b":0,"b":${member()}}`, member()])
-  return { ...base, key: json(), value: json(), reader: plain, writer: plain, transform: fieldTransform() }
+  const [key, value, transform] = [json(), json(), fieldTransform()]
+  if (isMask(transform) && [key, value].includes('null')) return schemalessCase()
+  return { ...base, key, value, reader: plain, writer: plain, transform }
 }
 
 const routes = [

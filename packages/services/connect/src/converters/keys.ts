@@ -99,7 +99,7 @@ function subKeysOf(name: string, part: Part, plugin: Plugin): SubKey[] {
         )
       ]
     case 'json-schema':
-      return [...registryKeys, decimalFormat]
+      return [...registryKeys, decimalFormat, flag('object.additional.properties', isClass, 'Whether the schemas of a source allow other properties. If they do, adding a field is not backward compatible.')]
     default:
       return []
   }

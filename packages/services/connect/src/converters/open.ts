@@ -33,6 +33,7 @@ export function openConverter(config: Config, part: Part, call: Call): Converter
     isNative: config.string(key).toLowerCase() === kind,
     replacesNull: kind !== 'auto' && !isOn('ignore.default.for.nullables'),
     scrubsNames: isOn('scrub.invalid.names'),
+    closesObjects: !isOn('object.additional.properties'),
     marksOptional: isOn('optional.for.nullables')
   }
   if (kind === 'auto')

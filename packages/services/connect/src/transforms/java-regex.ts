@@ -3,13 +3,26 @@ import { compileRegex, LruMap } from '@gregor/base'
 type Regex = Exclude<ReturnType<typeof compileRegex>, string>
 
 const CACHED_TOPICS_MAX = 10_000
-/** Java reads a `[` or `&&` inside a character class as a set operation, and RE2 reads them as plain characters. */
-const SET_OPERATION = /\[\^?\]?[^\]]*?(?:\[|&&)/
+const POSIX_CLASS = /^\\([pP])\{(Lower|Upper|ASCII|Alpha|Digit|Alnum|Punct|Graph|Print|Blank|Cntrl|XDigit|Space)\}$/
+const TOKEN = /\\Q.*?(?:\\E|$)|\\[pP]\{\w+\}|\\.|\[\^?\]?|&&|./gs
+
+/** Returns undefined for a `[` or `&&` inside a character class, which only Java reads as a set operation. */
+function toRe2(pattern: string): string | undefined {
+  let [result, isInClass] = ['', false]
+  for (const [token] of pattern.matchAll(TOKEN)) {
+    if (isInClass && (token === '&&' || token.startsWith('['))) return undefined
+    if (token.startsWith('[') || token === ']') isInClass = token !== ']'
+    const [, letter, name] = POSIX_CLASS.exec(token) ?? []
+    const posix = name && `[:${letter === 'P' ? '^' : ''}${name.toLowerCase()}:]`
+    result += posix === undefined ? token : isInClass ? posix : `[${posix}]`
+  }
+  return result
+}
 
 /** Compiles the part of Java's syntax that RE2 shares. Returns an error message for anything else. */
 export function javaRegex(pattern: string): Regex | string {
-  const hasSetOperation = SET_OPERATION.test(pattern.replaceAll(/\\Q.*?(?:\\E|$)|\\./gs, '_'))
-  const regex = hasSetOperation ? 'it has a nested character class' : compileRegex(pattern)
+  const translated = toRe2(pattern)
+  const regex = translated === undefined ? 'it has a nested character class' : compileRegex(translated)
   if (typeof regex !== 'string') return regex
   return `Cannot use this regular expression: ${regex}. Lookahead, lookbehind, backreferences and possessive quantifiers are not supported.`
 }

@@ -12,6 +12,8 @@ const printed = (read: unknown): string => plainJson((read as TypedValue).schema
 describe('the JSON converter', () => {
   test.each([
     [structOf('int64'), '{"id":1}', '{"id":9007199254740993}'],
+    [structOf('int64'), '{"id":1}', '{"id":-1700000000123456789}'],
+    [structOf('string'), '{"id":""}', '{"id":"[1700000000123456789]"}'],
     [decimal, '"AQ=="', '12345678901234567890.10'],
     ['{"type":"double","optional":false}', '1', '"NaN"']
   ])('keeps all digits under the known schema %s', (schema, first, payload) => {
@@ -31,6 +33,7 @@ describe('the JSON converter', () => {
 
   test.each([
     ['{"id":128}', 'Field id must be an integer of at most 8 bits.'],
+    ['{"id":1700000000123456789}', 'Field id must be an integer'],
     ['{"id":1.5}', 'Field id must be an integer'],
     ['{"id":"1"}', 'Field id must be an integer'],
     ['{}', 'Field id is null or missing'],

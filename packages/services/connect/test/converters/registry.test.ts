@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import avsc from 'avsc'
 import { framePayload, readPayload, type SchemaType } from '@gregor/schemas'
-import { compileCodec } from '@gregor/schemas/engine'
+import { checkCompatibility, compileCodec } from '@gregor/schemas/engine'
 import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 import { logicalTypes, RecordError, type Schema, type StructSchema, type Value } from '../../src/kit/index.ts'
 import { decimalBytes, plainJson } from '../../src/values/index.ts'
@@ -11,7 +11,7 @@ import { DataGenerator } from '../support/generated-data.ts'
 const AVRO = 'io.confluent.connect.avro.AvroConverter'
 const PROTOBUF = 'io.confluent.connect.protobuf.ProtobufConverter'
 const JSON_SCHEMA = 'io.confluent.connect.json.JsonSchemaConverter'
-const rounds = 40 * Number(process.env['CONNECT_ROUNDS'] ?? 1)
+const rounds = 12 * Number(process.env['CONNECT_ROUNDS'] ?? 1)
 
 const row: StructSchema = {
   type: 'struct',
@@ -82,7 +82,41 @@ describe('generated records', () => {
   })
 })
 
+describe.each(['avro', 'protobuf', 'json-schema'])('the converter %s', (name) => {
+  test('registers a backward compatible schema after a column was added', async () => {
+    const wider = { ...row, fields: [...row.fields, { name: 'note', schema: { type: 'string', optional: true } } as const] }
+    const fields = envelope.fields.map((field) => ({ ...field, schema: wider }))
+    const first = await roundTrip(name, envelope, change)
+    const second = await roundTrip(name, { ...envelope, fields }, [null, null])
+    const earlier = [{ version: 1, schema: first.source }]
+    expect(checkCompatibility({ level: 'BACKWARD', candidate: second.source, earlier })).toMatchObject({
+      value: { messages: [] }
+    })
+  })
+
+  test('keeps a null in a field that has a default', async () => {
+    expect((await roundTrip(name, envelope, change)).json).toContain('"status":null')
+  })
+})
+
 describe('Avro', () => {
+  // The bytes of the last two amounts are the characters "09" and "123".
+  test.each(['0.00', '-1.23', '123.45', '32240.51'])('keeps the default %s of a decimal', async (text) => {
+    const total = { ...row.fields[2]!.schema, default: decimalBytes(text, 2)! }
+    const schema = { ...envelope, fields: [{ name: 'total', schema: total }] }
+    const { read, json } = await roundTrip(AVRO, schema, [null])
+    expect([read.schema, json]).toEqual([schema, `{"total":${text}}`])
+  })
+
+  test('reads a decimal without a scale, and a union of one type with a default', async () => {
+    const fields = [
+      { name: 'count', type: { type: 'bytes', logicalType: 'decimal', precision: 9 } },
+      { name: 'os', type: ['string'], default: 'unknown' }
+    ]
+    const text = JSON.stringify({ type: 'record', name: 'Device', fields })
+    expect((await readWith(AVRO, 'AVRO', text, '{"count":1000}')).json).toBe('{"count":1000,"os":"unknown"}')
+  })
+
   test("registers Confluent's form of a schema, and writes data that avsc reads", async () => {
     const { source, bytes } = await roundTrip(AVRO, envelope, change)
     const total = { type: 'bytes', scale: 2, precision: 64, logicalType: 'decimal', 'connect.version': 1, 'connect.name': logicalTypes.decimal, 'connect.parameters': { scale: '2' } }

@@ -59,6 +59,8 @@ export class ByteWriter {
   #buffer = Buffer.allocUnsafe(256)
 
   long(value: bigint | number): void {
+    // Lengths, indexes and most values are small enough to be written without BigInt.
+    if (typeof value === 'number' && value === (value | 0)) return this.#int(value)
     let zigzag = (BigInt(value) << 1n) ^ (BigInt(value) >> 63n)
     const buffer = this.#withCapacity(10)
     for (; zigzag >= 0x80n; zigzag >>= 7n) buffer[this.length++] = Number(zigzag & 0x7fn) | 0x80
@@ -85,6 +87,13 @@ export class ByteWriter {
 
   finish(): Uint8Array {
     return new Uint8Array(this.#buffer.subarray(0, this.length))
+  }
+
+  #int(value: number): void {
+    let zigzag = ((value << 1) ^ (value >> 31)) >>> 0
+    const buffer = this.#withCapacity(5)
+    for (; zigzag >= 0x80; zigzag >>>= 7) buffer[this.length++] = (zigzag & 0x7f) | 0x80
+    buffer[this.length++] = zigzag
   }
 
   #withCapacity(capacity: number): Buffer {

@@ -36,6 +36,7 @@ function print(
     members.push(`"type":"array","items":{${entry}}`)
   }
   const annotations = {
+    additionalProperties: schema.type === 'struct' && options.closesObjects ? false : undefined,
     title: schema.name,
     description: schema.doc,
     'connect.type': ['struct', 'array', 'string', 'boolean'].includes(schema.type) ? undefined : schema.type,

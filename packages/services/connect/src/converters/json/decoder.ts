@@ -3,7 +3,7 @@ import { LruMap } from '@gregor/base'
 import { isJsonObject, type Json, type JsonObject, parseJson, printJson } from '@gregor/schemas'
 import { RecordError, type Schema, type Value } from '../../kit/index.ts'
 import type { TypedValue } from '../../values/index.ts'
-import { type JsonReader, jsonReaders, RoundedNumber } from './read.ts'
+import { type JsonReader, jsonReaders, parseWithLongIntegers, RoundedNumber } from './read.ts'
 import { parseSchema, withExactNumbers } from './schema-json.ts'
 
 const ENVELOPE_START = Buffer.from('{"schema":')
@@ -87,11 +87,10 @@ export class JsonDecoder {
 function readText(known: KnownSchema, text: string): Value | undefined {
   if (!known.hasLongNumbers)
     try {
-      return known.read(JSON.parse(text))
+      return known.read(parseWithLongIntegers(text))
     } catch (error) {
-      if (error instanceof SyntaxError) return undefined
-      if (!(error instanceof RoundedNumber)) throw error
-      known.hasLongNumbers = true
+      if (error instanceof RoundedNumber) known.hasLongNumbers = true
+      else if (!(error instanceof SyntaxError)) throw error
     }
   const json = parseJson(text)
   return json.ok ? known.read(withExactNumbers(json.value)) : undefined

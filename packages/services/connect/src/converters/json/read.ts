@@ -18,8 +18,25 @@ export interface ReadOptions {
 const integerBits = { int8: 8, int16: 16, int32: 32, int64: 64 } as const
 const BASE64 = /^[A-Za-z0-9+/]*={0,2}$/
 
-export const isObject = (json: unknown): json is Readonly<Record<string, unknown>> =>
-  typeof json === 'object' && json !== null && !Array.isArray(json) && !(json instanceof JsonNumber)
+/** The only member of an object that stands for a long integer. */
+const DIGITS = '\0\0long'
+const LONG_INTEGER = /([:,[])(-?[1-9]\d{16,})(?=[,}\]])/g
+
+/**
+ * Parses like `JSON.parse`, but keeps the digits of long integers, such as the nanoseconds in every change event. If a
+ * string contains what looks like such an integer, the result is a SyntaxError.
+ */
+export const parseWithLongIntegers = (text: string): unknown =>
+  JSON.parse(text.replace(LONG_INTEGER, `$1{${JSON.stringify(DIGITS)}:"$2"}`))
+
+const isObject = (json: unknown): json is Readonly<Record<string, unknown>> =>
+  typeof json === 'object' && json !== null && !Array.isArray(json) && !(json instanceof JsonNumber) && !(DIGITS in json)
+
+function exactNumberOf(json: unknown): JsonNumber | undefined {
+  if (json instanceof JsonNumber) return json
+  const digits = (json as Record<string, unknown>)[DIGITS]
+  return typeof digits === 'string' && /^-?\d+$/.test(digits) ? new JsonNumber(digits) : undefined
+}
 
 /** Returns the reader of each schema. Unlike Kafka's JsonConverter, a reader never truncates a value to make it fit. */
 export function jsonReaders({ replacesNull, isLossless = false }: ReadOptions): (schema: Schema) => JsonReader {
@@ -72,7 +89,8 @@ function entriesOf(json: unknown, hasStringKeys: boolean): unknown[][] {
 
 function readFloat(json: unknown): number {
   if (typeof json === 'number') return json
-  if (json instanceof JsonNumber) return json.value
+  const number = exactNumberOf(json)
+  if (number !== undefined) return number.value
   return json === 'NaN' || json === 'Infinity' || json === '-Infinity' ? Number(json) : mismatch('must be a number')
 }
 
@@ -91,8 +109,9 @@ const readBytes = (json: unknown): Buffer =>
 function decimalReader(scale: number): JsonReader {
   return (json) => {
     if (typeof json === 'number') throw new RoundedNumber()
-    if (!(json instanceof JsonNumber)) return json === '' ? mismatch('is an empty decimal') : readBytes(json)
-    return decimalBytes(json.text, scale) ?? mismatch(`has more decimal places than its scale of ${scale} allows`)
+    const number = exactNumberOf(json)
+    if (number === undefined) return json === '' ? mismatch('is an empty decimal') : readBytes(json)
+    return decimalBytes(number.text, scale) ?? mismatch(`has more decimal places than its scale of ${scale} allows`)
   }
 }
 
@@ -103,7 +122,7 @@ function integerReader(bits: number): JsonReader {
     if (Number.isSafeInteger(json))
       return (json as number) >= -limit && (json as number) < limit ? (json as number) : wrong()
     if (Number.isInteger(json)) throw new RoundedNumber()
-    const exact = json instanceof JsonNumber ? integerOf(json) : undefined
+    const exact = integerOf(exactNumberOf(json))
     if (exact === undefined || exact !== BigInt.asIntN(bits, exact)) return wrong()
     return Number.isSafeInteger(Number(exact)) ? Number(exact) : exact
   }

@@ -96,6 +96,8 @@ class ProtoMapper {
         return { name: `${name}_${index}`, schema, convert: (message) => (isSet(message) ? convert(message) : null) }
       })
       const others = type.fieldsArray.filter(({ partOf }) => partOf === null || !oneofs.includes(partOf))
+      // The library's order depends on how it has loaded the schema.
+      others.sort((a, b) => a.id - b.id)
       return structOf(type.name, [...unions, ...others.map((field) => this.#field(field))])
     })
   }

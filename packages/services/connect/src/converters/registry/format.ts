@@ -8,6 +8,8 @@ export interface FormatOptions {
   readonly replacesNull: boolean
   readonly scrubsNames: boolean
   readonly hasNumericDecimals: boolean
+  /** JSON Schema only: whether objects forbid additional properties. */
+  readonly closesObjects: boolean
   /** Protobuf only: whether optional fields get the label `optional`, which distinguishes null from zero. */
   readonly marksOptional: boolean
 }
