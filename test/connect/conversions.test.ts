@@ -29,7 +29,9 @@ const textOf = (bytes: unknown): string | null => (bytes === null ? null : Buffe
 
 function convert({ topic, key, value, reader, writer, transform, predicate }: Case): Result {
   const [from, to] = [reader, writer].map(({ type, ...options }) => converterOf(type!, options))
-  const [read, readValue] = [key, value].map((text) => from!.decode(topic, text === null ? null : Buffer.from(text), []) as TypedValue)
+  const [read, readValue] = [key, value].map(
+    (text) => from!.decode(topic, text === null ? null : Buffer.from(text), []) as TypedValue
+  )
   const chain = openTransforms(
     configWith({
       ...(transform && { transforms: 't', ...prefixed('transforms.t.', transform) }),
@@ -71,7 +73,9 @@ function comparable(result: Result, { reader }: Case): unknown {
   if (result === null || 'error' in result) return result && 'error'
   const sorted = (text: string | null): string | null => {
     const json = parseJson(text ?? '')
-    return json.ok && (reader['schemas.enable'] === 'false' || text!.startsWith('{"schema":null')) ? printJson(sortKeys(json.value)) : text
+    return json.ok && (reader['schemas.enable'] === 'false' || text!.startsWith('{"schema":null'))
+      ? printJson(sortKeys(json.value))
+      : text
   }
   return { ...result, key: sorted(result.key), value: sorted(result.value) }
 }

@@ -5,7 +5,12 @@ import { afterAll, expect, test } from '@jest/globals'
 import { fileStreamSink } from '../../packages/services/connect/src/connectors/file-stream/io/sink.ts'
 import { fileStreamSource } from '../../packages/services/connect/src/connectors/file-stream/io/source.ts'
 import { fileStreamPlugins } from '../../packages/services/connect/src/connectors/file-stream/plugins.ts'
-import { DataLossError, RecordError, type SourceBatch, type Value } from '../../packages/services/connect/src/kit/index.ts'
+import {
+  DataLossError,
+  RecordError,
+  type SourceBatch,
+  type Value
+} from '../../packages/services/connect/src/kit/index.ts'
 import { testContext } from './support/context.ts'
 
 const parent = mkdtempSync(join(tmpdir(), 'gregor-file-stream-'))
@@ -15,10 +20,16 @@ afterAll(() => rmSync(parent, { recursive: true }))
 const contextFor = (file: string, given = {}, tolerates = false) =>
   testContext(fileStreamPlugins[0]!, { file, topic: 'lines', ...given }, { roots: [root], tolerates })
 
-function follow(filename: string, content: string | Buffer | undefined, { position = 0, given = {}, tolerates = false } = {}) {
+function follow(
+  filename: string,
+  content: string | Buffer | undefined,
+  { position = 0, given = {}, tolerates = false } = {}
+) {
   if (content !== undefined) writeFileSync(join(root, filename), content)
   const context = contextFor(filename, given, tolerates)
-  const batches = fileStreamSource.read(context, [{ partition: { filename }, offset: { position } }])[Symbol.asyncIterator]()
+  const batches = fileStreamSource
+    .read(context, [{ partition: { filename }, offset: { position } }])
+    [Symbol.asyncIterator]()
   const next = async () => {
     const { records, offsets } = (await batches.next()).value as SourceBatch
     return [records.map(({ value }) => value), offsets[0]!.offset!['position']]
@@ -28,7 +39,10 @@ function follow(filename: string, content: string | Buffer | undefined, { positi
 
 test('splits lines at LF, CRLF and CR, counts bytes, and waits for the end of a line', async () => {
   const { next } = follow('mixed.txt', 'é\n\nb\r\nc\rd\r', { given: { 'batch.size': '3' } })
-  expect([await next(), await next()]).toEqual([[['é', '', 'b'], 7], [['c'], 9]])
+  expect([await next(), await next()]).toEqual([
+    [['é', '', 'b'], 7],
+    [['c'], 9]
+  ])
   appendFileSync(join(root, 'mixed.txt'), '\ne\nf')
   expect(await next()).toEqual([['d', 'e'], 14])
 })
@@ -76,7 +90,17 @@ test('appends nothing of a batch that has a bad record', async () => {
   const writer = await fileStreamSink.open(contextFor('out.txt'))
   const origin = { topic: 'lines', partition: 0, offset: 0 }
   const write = (...values: Value[]) =>
-    writer.write({ records: values.map((value) => ({ topic: 'lines', origin, keySchema: null, key: null, valueSchema: null, value })), ends: [] })
+    writer.write({
+      records: values.map((value) => ({
+        topic: 'lines',
+        origin,
+        keySchema: null,
+        key: null,
+        valueSchema: null,
+        value
+      })),
+      ends: []
+    })
   await write('a', null)
   await expect(write('b', Buffer.from('c'))).rejects.toBeInstanceOf(RecordError)
   expect(readFileSync(join(root, 'out.txt'), 'utf8')).toBe('a\nnull\n')

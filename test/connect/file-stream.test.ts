@@ -43,12 +43,25 @@ const valuesOf = async (topic: string, count: number): Promise<unknown[]> =>
 test("runs the source and the sink of Kafka's quick start", async () => {
   writeFileSync(pathOf('test.txt'), 'foo\nbar\n')
   const common = { 'tasks.max': '1' }
-  await gregor.create('local-file-source', { ...common, 'connector.class': 'FileStreamSource', file: 'test.txt', topic: 'connect-test' })
-  await gregor.create('local-file-sink', { ...common, 'connector.class': 'FileStreamSink', file: 'test.sink.txt', topics: 'connect-test' })
+  await gregor.create('local-file-source', {
+    ...common,
+    'connector.class': 'FileStreamSource',
+    file: 'test.txt',
+    topic: 'connect-test'
+  })
+  await gregor.create('local-file-sink', {
+    ...common,
+    'connector.class': 'FileStreamSink',
+    file: 'test.sink.txt',
+    topics: 'connect-test'
+  })
   expect(await linesOf('test.sink.txt', 2)).toEqual(['foo', 'bar'])
   appendFileSync(pathOf('test.txt'), 'Another line\n')
   expect(await linesOf('test.sink.txt', 3)).toEqual(['foo', 'bar', 'Another line'])
-  expect((await valuesOf('connect-test', 3))[0]).toEqual({ schema: { type: 'string', optional: false }, payload: 'foo' })
+  expect((await valuesOf('connect-test', 3))[0]).toEqual({
+    schema: { type: 'string', optional: false },
+    payload: 'foo'
+  })
   for (const name of ['local-file-source', 'local-file-sink']) await gregor.ok(`DELETE /connectors/${name}`)
 })
 
@@ -72,16 +85,29 @@ test("runs the transforms of Kafka's documentation, and writes and recognizes ea
     'json-schema': { 'value.converter': 'io.confluent.connect.json.JsonSchemaConverter' }
   }
   const topics = Object.keys(converters)
-  for (const [topic, converter] of Object.entries(converters)) await gregor.create(topic, { ...withTransforms, ...converter, topic })
+  for (const [topic, converter] of Object.entries(converters))
+    await gregor.create(topic, { ...withTransforms, ...converter, topic })
   for (const topic of topics) {
     await valuesOf(topic, 1)
     await gregor.ok(`DELETE /connectors/${topic}`)
   }
   expect(await valuesOf('json', 1)).toEqual([{ line: 'hello world', data_source: 'test-file-source' }])
-  expect((await http(`${urlOf(cluster, 1)}/subjects`)).json).toEqual(['avro-value', 'json-schema-value', 'protobuf-value'])
-  await gregor.create('all', { 'connector.class': 'FileStreamSink', file: 'all.txt', topics: topics.join(), 'value.converter': 'auto' })
+  expect((await http(`${urlOf(cluster, 1)}/subjects`)).json).toEqual([
+    'avro-value',
+    'json-schema-value',
+    'protobuf-value'
+  ])
+  await gregor.create('all', {
+    'connector.class': 'FileStreamSink',
+    file: 'all.txt',
+    topics: topics.join(),
+    'value.converter': 'auto'
+  })
   const fields = '{line=hello world,data_source=test-file-source}'
-  expect((await linesOf('all.txt', 4)).sort()).toEqual([...Array<string>(3).fill(`Struct${fields}`), fields.replace(',', ', ')])
+  expect((await linesOf('all.txt', 4)).sort()).toEqual([
+    ...Array<string>(3).fill(`Struct${fields}`),
+    fields.replace(',', ', ')
+  ])
   await gregor.ok('DELETE /connectors/all')
 })
 
@@ -91,7 +117,9 @@ type Api = (line: string, body?: unknown) => Promise<unknown>
 async function move(name: string, from: Api, to: Api): Promise<void> {
   const path = `/connectors/${name}`
   const isStopped = (api: Api) => async () => {
-    const status = (await api(`GET ${path}/status`).catch(() => undefined)) as { connector: { state: string }; tasks: unknown[] } | undefined
+    const status = (await api(`GET ${path}/status`).catch(() => undefined)) as
+      | { connector: { state: string }; tasks: unknown[] }
+      | undefined
     return (status?.connector.state === 'STOPPED' && status.tasks.length === 0) || undefined
   }
   await from(`PUT ${path}/stop`)
@@ -129,7 +157,10 @@ test('moves a source and a sink to Kafka Connect and back without a gap or a dup
   await gregor.create('in', { 'connector.class': 'FileStreamSource', file: pathOf('in.txt'), topic: 'moving' })
   await gregor.create('out', { 'connector.class': 'FileStreamSink', file: pathOf('out.txt'), topics: 'moving' })
   await linesOf('out.txt', written.length)
-  for (const [from, to] of [[ours, theirs], [theirs, ours]] as const) {
+  for (const [from, to] of [
+    [ours, theirs],
+    [theirs, ours]
+  ] as const) {
     for (const name of ['in', 'out']) {
       write()
       await move(name, from, to)

@@ -31,7 +31,10 @@ function envelope(schema: Schema, value = data.value(schema), options: Given = {
 const base = { topic: 'shop.public.orders', key: null, value: null, reader: exact, writer: exact }
 
 function jsonCase(): Case {
-  const options = (): Given => ({ 'decimal.format': data.pick(['BASE64', 'NUMERIC']), 'replace.null.with.default': flag() })
+  const options = (): Given => ({
+    'decimal.format': data.pick(['BASE64', 'NUMERIC']),
+    'replace.null.with.default': flag()
+  })
   const schema = data.pick([data.struct(), data.schema()])
   return {
     ...base,
@@ -45,7 +48,9 @@ function jsonCase(): Case {
 function stringCase(): Case {
   const schema = data.struct()
   const hasBytes = /"bytes","optional":\w+[},](?!"name)/.test(envelope(schema))
-  return hasBytes ? stringCase() : { ...base, value: envelope(schema), writer: { type: 'org.apache.kafka.connect.storage.StringConverter' } }
+  return hasBytes
+    ? stringCase()
+    : { ...base, value: envelope(schema), writer: { type: 'org.apache.kafka.connect.storage.StringConverter' } }
 }
 
 function fieldTransform(): Given {
@@ -56,7 +61,13 @@ function fieldTransform(): Given {
     { type: `${SMT}.ExtractField${part}`, field: data.pick(['a.b', '`b`.a', '`a.b`']), 'field.syntax.version': 'V2' },
     { type: `${SMT}.HoistField${part}`, field },
     { type: `${SMT}.ValueToKey`, fields: `${field === 'b' ? 'a' : field}, b` },
-    { type: `${SMT}.InsertField${part}`, 'topic.field': 't!', 'partition.field': 'p?', 'offset.field': 'o', 'timestamp.field': 'at' },
+    {
+      type: `${SMT}.InsertField${part}`,
+      'topic.field': 't!',
+      'partition.field': 'p?',
+      'offset.field': 'o',
+      'timestamp.field': 'at'
+    },
     { type: `${SMT}.InsertField${part}`, 'static.field': data.pick(['origin', 'origin!']), 'static.value': 'shop' },
     { type: `${SMT}.ReplaceField${part}`, exclude: field, renames: 'a:z,b:a' },
     { type: `${SMT}.ReplaceField${part}`, include: 'a,c', exclude: field },
@@ -79,7 +90,8 @@ function structCase(): Case {
 
 function schemalessCase(): Case {
   const member = (): string => data.pick(['1', '2.5', '"x"', 'true', 'null', '[1]', '{"a":1,"b":{"a":null}}'])
-  const json = (): string => data.pick([`{"a":${member()},"b":${member()}}`, `{"c":${member()},"a.b":0,"b":${member()}}`, member()])
+  const json = (): string =>
+    data.pick([`{"a":${member()},"b":${member()}}`, `{"c":${member()},"a.b":0,"b":${member()}}`, member()])
   const [key, value, transform] = [json(), json(), fieldTransform()]
   if (isMask(transform) && [key, value].includes('null')) return schemalessCase()
   return { ...base, key, value, reader: plain, writer: plain, transform }
@@ -92,7 +104,10 @@ const routes = [
   ['.*', 'all\\$\\\\$0'],
   ['public', 'never'],
   ['(?i)SHOP\\Q.\\E(x)?(\\p{Lower}+)[^a-z].*', '$1-$2']
-].map(([regex, replacement]): Case => ({ ...base, transform: { type: `${SMT}.RegexRouter`, regex: regex!, replacement: replacement! } }))
+].map(([regex, replacement]): Case => ({
+  ...base,
+  transform: { type: `${SMT}.RegexRouter`, regex: regex!, replacement: replacement! }
+}))
 
 const filterCase = (): Case => ({
   ...base,
@@ -113,15 +128,33 @@ const struct = (name: string, optional: boolean, fields: Record<string, Schema>)
 })
 
 function changeCase(): Case {
-  const [text, long] = [{ type: 'string', optional: true }, { type: 'int64', optional: true }] as const
+  const [text, long] = [
+    { type: 'string', optional: true },
+    { type: 'int64', optional: true }
+  ] as const
   const row = struct('shop.orders.Value', true, { region: text, a: data.schema(1), b: data.schema(0) })
-  const source = struct('Source', false, { table: text, lsn: long, ts_ms: long, snapshot: { ...text, default: 'false', name: 'Enum', parameters: { allowed: 'true,false' } } })
+  const source = struct('Source', false, {
+    table: text,
+    lsn: long,
+    ts_ms: long,
+    snapshot: { ...text, default: 'false', name: 'Enum', parameters: { allowed: 'true,false' } }
+  })
   const transaction = struct('event.block', true, { id: text })
   const name = data.pick(['shop.orders.Envelope', 'shop.orders.Envelope', 'shop.orders.Envelope', 'Heartbeat'])
   const schema = struct(name, false, { before: row, after: row, source, transaction, op: text, ts_ms: long })
-  const state = (): Value => [data.pick(['eu', ' ', null]), ...(data.value({ ...row, optional: false }) as Value[]).slice(1)]
+  const state = (): Value => [
+    data.pick(['eu', ' ', null]),
+    ...(data.value({ ...row, optional: false }) as Value[]).slice(1)
+  ]
   const op = data.pick(['c', 'u', 'd', 'd', 't'])
-  const value = ['ud'.includes(op) ? state() : null, 'cu'.includes(op) ? state() : null, ['orders', 7, 5, null], data.pick([null, ['1:2']]), op, 9]
+  const value = [
+    'ud'.includes(op) ? state() : null,
+    'cu'.includes(op) ? state() : null,
+    ['orders', 7, 5, null],
+    data.pick([null, ['1:2']]),
+    op,
+    9
+  ]
   const references = (): string => data.pick(['', 'op,table,source.ts_ms,ts_ms', 'lsn:position, snapshot,id,missing'])
   return {
     ...base,
@@ -130,8 +163,22 @@ function changeCase(): Case {
       type: 'io.debezium.transforms.ExtractNewRecordState',
       'add.fields': references(),
       'add.headers': references(),
-      ...data.pick<Given>([{}, { 'route.by.field': 'region' }, { 'add.fields.prefix': '' }, { 'replace.null.with.default': 'false' }]),
-      ...(flag() === 'true' ? {} : { 'delete.tombstone.handling.mode': data.pick(['drop', 'rewrite', 'rewrite-with-tombstone', 'delete-to-tombstone']) })
+      ...data.pick<Given>([
+        {},
+        { 'route.by.field': 'region' },
+        { 'add.fields.prefix': '' },
+        { 'replace.null.with.default': 'false' }
+      ]),
+      ...(flag() === 'true'
+        ? {}
+        : {
+            'delete.tombstone.handling.mode': data.pick([
+              'drop',
+              'rewrite',
+              'rewrite-with-tombstone',
+              'delete-to-tombstone'
+            ])
+          })
     }
   }
 }

@@ -99,7 +99,15 @@ function subKeysOf(name: string, part: Part, plugin: Plugin): SubKey[] {
         )
       ]
     case 'json-schema':
-      return [...registryKeys, decimalFormat, flag('object.additional.properties', isClass, 'Whether the schemas of a source allow other properties. If they do, adding a field is not backward compatible.')]
+      return [
+        ...registryKeys,
+        decimalFormat,
+        flag(
+          'object.additional.properties',
+          isClass,
+          'Whether the schemas of a source allow other properties. If they do, adding a field is not backward compatible.'
+        )
+      ]
     default:
       return []
   }

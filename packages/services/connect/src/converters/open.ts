@@ -19,9 +19,11 @@ export function openConverter(config: Config, part: Part, call: Call): Converter
   const kind = converterKindOf(config.string(key))!
   if (kind === 'string') return stringConverter
   if (kind === 'bytes') return bytesConverter
+  const isNative = config.string(key).toLowerCase() === kind
   const hasNumericDecimals = config.optional(`${key}.decimal.format`) === 'NUMERIC'
   if (kind === 'json')
     return jsonConverter({
+      isNullTombstone: isNative,
       hasSchemas: isOn('schemas.enable'),
       hasNumericDecimals,
       replacesNull: isOn('replace.null.with.default'),
@@ -30,7 +32,7 @@ export function openConverter(config: Config, part: Part, call: Call): Converter
   const options = {
     part,
     hasNumericDecimals,
-    isNative: config.string(key).toLowerCase() === kind,
+    isNative,
     replacesNull: kind !== 'auto' && !isOn('ignore.default.for.nullables'),
     scrubsNames: isOn('scrub.invalid.names'),
     closesObjects: !isOn('object.additional.properties'),

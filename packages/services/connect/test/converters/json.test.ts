@@ -4,9 +4,11 @@ import { plainJson, type TypedValue } from '../../src/values/index.ts'
 import { converterOf } from '../support/conversion.ts'
 
 const JSON_CONVERTER = 'org.apache.kafka.connect.json.JsonConverter'
-const decimal = '{"type":"bytes","optional":false,"name":"org.apache.kafka.connect.data.Decimal","parameters":{"scale":"2"}}'
+const decimal =
+  '{"type":"bytes","optional":false,"name":"org.apache.kafka.connect.data.Decimal","parameters":{"scale":"2"}}'
 const envelope = (schema: string, payload: string): Buffer => Buffer.from(`{"schema":${schema},"payload":${payload}}`)
-const structOf = (type: string): string => `{"type":"struct","fields":[{"type":"${type}","optional":false,"field":"id"}],"optional":false}`
+const structOf = (type: string): string =>
+  `{"type":"struct","fields":[{"type":"${type}","optional":false,"field":"id"}],"optional":false}`
 const printed = (read: unknown): string => plainJson((read as TypedValue).schema, (read as TypedValue).value)
 
 describe('the JSON converter', () => {
@@ -47,7 +49,9 @@ describe('the JSON converter', () => {
   })
 
   test('names schemas.enable if a record has no envelope', () => {
-    expect(() => converterOf(JSON_CONVERTER).decode('a', Buffer.from('{"id":1}'), [])).toThrow('set schemas.enable to false')
+    expect(() => converterOf(JSON_CONVERTER).decode('a', Buffer.from('{"id":1}'), [])).toThrow(
+      'set schemas.enable to false'
+    )
   })
 
   test('applies schema.content to records without an envelope', () => {
@@ -56,11 +60,13 @@ describe('the JSON converter', () => {
   })
 
   test.each([
-    [JSON_CONVERTER, '"new"'],
-    ['json', 'null']
-  ])('writes a null that has a default with %s as %s', (name, json) => {
-    const schema: Schema = { type: 'string', optional: true, default: 'new' }
-    expect(converterOf(name, { 'schemas.enable': 'false' }).encode('a', schema, null)).toEqual(Buffer.from(json))
+    [JSON_CONVERTER, '["new"]', Buffer.from('null')],
+    ['json', '[null]', null]
+  ])('writes nulls with the defaults of %s', (name, json, deletion) => {
+    const schema: Schema = { type: 'array', optional: true, items: { type: 'string', optional: true, default: 'new' } }
+    const converter = converterOf(name, { 'schemas.enable': 'false' })
+    expect(converter.encode('a', schema, [null])).toEqual(Buffer.from(json))
+    expect(converter.encode('a', schema, null)).toEqual(deletion)
   })
 })
 

@@ -8,15 +8,30 @@ test.each([
   ['com.example.Sink', 'sink', 'org.apache.kafka.connect.json.JsonConverter', 'true']
 ] as const)('gives the %s %s the converter %s by default', (name, type, converter, hasSchemas) => {
   const config = configWith({}, pluginNamed(name, type))
-  expect([config.string('value.converter'), config.optional('value.converter.schemas.enable')]).toEqual([converter, hasSchemas])
+  expect([config.string('value.converter'), config.optional('value.converter.schemas.enable')]).toEqual([
+    converter,
+    hasSchemas
+  ])
 })
 
 test.each([
   ['source', { 'key.converter': 'auto' }, 'key.converter'],
   ['sink', { 'key.converter': 'com.example.XmlConverter' }, 'key.converter'],
-  ['sink', { 'key.converter': 'avro', 'key.converter.schema.registry.url': 'http://registry:8081' }, 'key.converter.schema.registry.url'],
-  ['sink', { 'key.converter': 'json', 'key.converter.schema.content': '{"type":"string"}' }, 'key.converter.schema.content'],
-  ['sink', { 'key.converter': 'JsonConverter', 'key.converter.schema.content': '{"type":"text"}' }, 'key.converter.schema.content']
+  [
+    'sink',
+    { 'key.converter': 'avro', 'key.converter.schema.registry.url': 'http://registry:8081' },
+    'key.converter.schema.registry.url'
+  ],
+  [
+    'sink',
+    { 'key.converter': 'json', 'key.converter.schema.content': '{"type":"string"}' },
+    'key.converter.schema.content'
+  ],
+  [
+    'sink',
+    { 'key.converter': 'JsonConverter', 'key.converter.schema.content': '{"type":"text"}' },
+    'key.converter.schema.content'
+  ]
 ] as const)('rejects a %s with %j', (type, given, key) => {
   const plugin = pluginNamed('test', type)
   expect(checkConverters(plugin, configWith(given, plugin)).map((problem) => problem.key)).toEqual([key])

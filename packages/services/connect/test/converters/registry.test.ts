@@ -20,7 +20,10 @@ const row: StructSchema = {
   fields: [
     { name: 'id', schema: { type: 'int16', optional: false } },
     { name: 'status', schema: { type: 'string', optional: true, default: 'new' } },
-    { name: 'total', schema: { type: 'bytes', optional: true, name: logicalTypes.decimal, version: 1, parameters: { scale: '2' } } }
+    {
+      name: 'total',
+      schema: { type: 'bytes', optional: true, name: logicalTypes.decimal, version: 1, parameters: { scale: '2' } }
+    }
   ]
 }
 const envelope: StructSchema = {
@@ -49,7 +52,11 @@ async function readWith(converter: string, type: SchemaType, text: string, json:
   const codec = compileCodec(registry.schemas[0]!)
   const payload = codec.ok ? codec.value.encode(json, { message }) : codec
   if (!payload.ok) throw new Error(payload.error.message)
-  const { schema, value } = await converterOf(converter, {}, registry).decode('orders', framePayload(id, payload.value), [])
+  const { schema, value } = await converterOf(converter, {}, registry).decode(
+    'orders',
+    framePayload(id, payload.value),
+    []
+  )
   return { schema, json: plainJson(schema, value) }
 }
 
@@ -84,7 +91,10 @@ describe('generated records', () => {
 
 describe.each(['avro', 'protobuf', 'json-schema'])('the converter %s', (name) => {
   test('registers a backward compatible schema after a column was added', async () => {
-    const wider = { ...row, fields: [...row.fields, { name: 'note', schema: { type: 'string', optional: true } } as const] }
+    const wider = {
+      ...row,
+      fields: [...row.fields, { name: 'note', schema: { type: 'string', optional: true } } as const]
+    }
     const fields = envelope.fields.map((field) => ({ ...field, schema: wider }))
     const first = await roundTrip(name, envelope, change)
     const second = await roundTrip(name, { ...envelope, fields }, [null, null])
@@ -119,7 +129,15 @@ describe('Avro', () => {
 
   test("registers Confluent's form of a schema, and writes data that avsc reads", async () => {
     const { source, bytes } = await roundTrip(AVRO, envelope, change)
-    const total = { type: 'bytes', scale: 2, precision: 64, logicalType: 'decimal', 'connect.version': 1, 'connect.name': logicalTypes.decimal, 'connect.parameters': { scale: '2' } }
+    const total = {
+      type: 'bytes',
+      scale: 2,
+      precision: 64,
+      logicalType: 'decimal',
+      'connect.version': 1,
+      'connect.name': logicalTypes.decimal,
+      'connect.parameters': { scale: '2' }
+    }
     const fields = [
       { name: 'id', type: { type: 'int', 'connect.type': 'int16' } },
       { name: 'status', type: [{ type: 'string', 'connect.default': 'new' }, 'null'], default: 'new' },
@@ -131,19 +149,34 @@ describe('Avro', () => {
       namespace: 'shop.orders',
       'connect.name': 'shop.orders.Envelope',
       fields: [
-        { name: 'before', type: ['null', { type: 'record', name: 'Value', fields, 'connect.name': 'shop.orders.Value' }], default: null },
+        {
+          name: 'before',
+          type: ['null', { type: 'record', name: 'Value', fields, 'connect.name': 'shop.orders.Value' }],
+          default: null
+        },
         { name: 'after', type: ['null', 'Value'], default: null }
       ]
     })
-    const decoded: unknown = avsc.Type.forSchema(JSON.parse(source.text) as never).fromBuffer(Buffer.from(bytes.subarray(5)))
+    const decoded: unknown = avsc.Type.forSchema(JSON.parse(source.text) as never).fromBuffer(
+      Buffer.from(bytes.subarray(5))
+    )
     expect(decoded).toEqual({ before: null, after: { id: 7, status: 'new', total: Buffer.from('fb1e', 'hex') } })
   })
 
   test('rejects an invalid name unless scrub.invalid.names is set', async () => {
-    const schema: Schema = { type: 'struct', name: 'my-db.2024', optional: false, fields: [{ name: 'größe', schema: row }] }
+    const schema: Schema = {
+      type: 'struct',
+      name: 'my-db.2024',
+      optional: false,
+      fields: [{ name: 'größe', schema: row }]
+    }
     await expect(roundTrip('avro', schema, [null])).rejects.toThrow('scrub.invalid.names')
     const { source } = await roundTrip('avro', schema, [null], { 'scrub.invalid.names': 'true' })
-    expect(JSON.parse(source.text)).toMatchObject({ name: 'x2024', namespace: 'my_db', fields: [{ name: 'gr_C3_B6_C3_9Fe' }] })
+    expect(JSON.parse(source.text)).toMatchObject({
+      name: 'x2024',
+      namespace: 'my_db',
+      fields: [{ name: 'gr_C3_B6_C3_9Fe' }]
+    })
   })
 
   const event = JSON.stringify({
@@ -166,7 +199,8 @@ describe('Avro', () => {
   })
 
   test('reads a recursive type without a schema', async () => {
-    const text = '{"type":"record","name":"Node","fields":[{"name":"n","type":"long"},{"name":"next","type":["null","Node"]}]}'
+    const text =
+      '{"type":"record","name":"Node","fields":[{"name":"n","type":"long"},{"name":"next","type":["null","Node"]}]}'
     const json = '{"n":9007199254740993,"next":{"n":2,"next":null}}'
     expect(await readWith('avro', 'AVRO', text, json)).toEqual({ schema: null, json })
   })
@@ -185,7 +219,8 @@ describe('Protobuf', () => {
       Kind kind = 1; optional int32 order_count = 2; oneof target { string mail = 3; int64 phone = 4; }
       google.protobuf.Timestamp at = 5; map<int64, string> names = 6; uint64 big = 7;
       google.protobuf.StringValue note = 8; confluent.type.Decimal price = 9; }`
-  const json = '{"phone":0,"at":"2024-01-01T00:00:00.123456789Z","names":{"-9007199254740993":"x"},"note":"","price":{"value":"BA==","scale":3}'
+  const json =
+    '{"phone":0,"at":"2024-01-01T00:00:00.123456789Z","names":{"-9007199254740993":"x"},"note":"","price":{"value":"BA==","scale":3}'
 
   test('keeps nanoseconds and unsigned integers under a short name', async () => {
     expect((await readWith('auto', 'PROTOBUF', text, `${json},"big":"18446744073709551615"}`, 'Event')).json).toBe(
@@ -220,14 +255,19 @@ describe('JSON Schema', () => {
 
   test('reads declared properties as a struct', async () => {
     expect(await readWith(JSON_SCHEMA, 'JSON', text, '{"id":9007199254740993}')).toMatchObject({
-      schema: { fields: [{ schema: { type: 'int64', optional: false } }, { schema: { type: 'float64', optional: true } }] },
+      schema: {
+        fields: [{ schema: { type: 'int64', optional: false } }, { schema: { type: 'float64', optional: true } }]
+      },
       json: '{"id":9007199254740993,"total":null}'
     })
   })
 
-  test.each(['{"id":1,"extra":true}', '{"id":1,"total":0.12345678901234567890123}'])('loses nothing of %s', async (json) => {
-    expect(await readWith('auto', 'JSON', text, json)).toEqual({ schema: null, json })
-  })
+  test.each(['{"id":1,"extra":true}', '{"id":1,"total":0.12345678901234567890123}'])(
+    'loses nothing of %s',
+    async (json) => {
+      expect(await readWith('auto', 'JSON', text, json)).toEqual({ schema: null, json })
+    }
+  )
 })
 
 describe('the registry', () => {
@@ -269,20 +309,25 @@ describe('the registry', () => {
     expect((await converterOf('auto', {}, registry).decode('orders', bytes.subarray(5), headers)).value).toEqual(change)
   })
 
-  test.each(['avro', 'protobuf', 'json-schema'])('makes %s fail only with a RecordError for damaged data', async (name) => {
-    const random = seededRandom(3)
-    const data = new DataGenerator(random, { nestsCollections: false })
-    const converter = converterOf(name)
-    const errors = new Set<string>()
-    for (let round = 0; round < rounds / 4; round++) {
-      const schema = data.struct(3)
-      const bytes = (await converter.encode('orders', schema, data.value(schema)))!
-      for (let attempt = 0; attempt < 10; attempt++) {
-        const damaged = Buffer.from(bytes.subarray(0, bytes.length - random.int(2)))
-        damaged[random.int(damaged.length)] = random.int(256)
-        await (async () => converter.decode('orders', damaged, []))().catch((error: Error) => errors.add(error instanceof RecordError ? error.name : error.stack!))
+  test.each(['avro', 'protobuf', 'json-schema'])(
+    'makes %s fail only with a RecordError for damaged data',
+    async (name) => {
+      const random = seededRandom(3)
+      const data = new DataGenerator(random, { nestsCollections: false })
+      const converter = converterOf(name)
+      const errors = new Set<string>()
+      for (let round = 0; round < rounds / 4; round++) {
+        const schema = data.struct(3)
+        const bytes = (await converter.encode('orders', schema, data.value(schema)))!
+        for (let attempt = 0; attempt < 10; attempt++) {
+          const damaged = Buffer.from(bytes.subarray(0, bytes.length - random.int(2)))
+          damaged[random.int(damaged.length)] = random.int(256)
+          await (async () => converter.decode('orders', damaged, []))().catch((error: Error) =>
+            errors.add(error instanceof RecordError ? error.name : error.stack!)
+          )
+        }
       }
+      expect([...errors]).toEqual(['RecordError'])
     }
-    expect([...errors]).toEqual(['RecordError'])
-  })
+  )
 })

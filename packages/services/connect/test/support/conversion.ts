@@ -51,5 +51,9 @@ export class FakeRegistry {
 /** Opens a value converter. The names in `options` lack the prefix `value.converter.`. */
 export function converterOf(name: string, options: Given = {}, registry = new FakeRegistry()): Converter {
   const prefixed = Object.entries(options).map(([key, value]) => [`value.converter.${key}`, value])
-  return openConverter(configWith({ 'value.converter': name, ...(Object.fromEntries(prefixed) as Given) }), 'value', registry.call)
+  return openConverter(
+    configWith({ 'value.converter': name, ...(Object.fromEntries(prefixed) as Given) }),
+    'value',
+    registry.call
+  )
 }

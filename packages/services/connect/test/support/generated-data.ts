@@ -64,7 +64,8 @@ export class DataGenerator {
 
   value(schema: Schema): Value {
     if (schema.optional && this.#chance(4)) return null
-    if (schema.name === logicalTypes.decimal) return unscaledBytes(BigInt(this.pick([...longs, 127, 128, -129, 10n ** 30n])))
+    if (schema.name === logicalTypes.decimal)
+      return unscaledBytes(BigInt(this.pick([...longs, 127, 128, -129, 10n ** 30n])))
     if (schema.name === logicalTypes.time) return this.#random.int(86_400_000)
     if (schema.name === logicalTypes.date) return this.#random.int(60_000) - 30_000
     if (schema.name === logicalTypes.timestamp) return (this.#random.int(2 ** 31) - 2 ** 30) * 1001

@@ -5,7 +5,11 @@ import { configWith, type Given, pluginNamed } from '../support/conversion.ts'
 const router = (regex: string, replacement = 'x'): Given => ({ type: 'RegexRouter', regex, replacement })
 
 test.each<[Given, string, string]>([
-  [{ type: 'org.apache.kafka.connect.transforms.Cast$Value' }, 'type', 'SQL query instead, or run this connector on Kafka Connect'],
+  [
+    { type: 'org.apache.kafka.connect.transforms.Cast$Value' },
+    'type',
+    'SQL query instead, or run this connector on Kafka Connect'
+  ],
   [router('(?!internal).*'), 'regex', 'Lookahead'],
   [router('[a-z&&[^x]]+'), 'regex', 'nested character class'],
   [router('([a-z])[0-9]\\[', '$2'), 'replacement', 'no such group'],

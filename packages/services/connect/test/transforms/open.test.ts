@@ -4,7 +4,13 @@ import { openTransforms } from '../../src/transforms/open.ts'
 import { decimalBytes, plainJson } from '../../src/values/index.ts'
 import { configWith } from '../support/conversion.ts'
 
-const recordOf = (valueSchema: Schema | null, value: Value): ConnectRecord => ({ topic: 'a', keySchema: null, key: null, valueSchema, value })
+const recordOf = (valueSchema: Schema | null, value: Value): ConnectRecord => ({
+  topic: 'a',
+  keySchema: null,
+  key: null,
+  valueSchema,
+  value
+})
 
 test('applies the transforms in order, and returns the same schema object for each record', () => {
   const chain = openTransforms(
@@ -23,14 +29,22 @@ test('applies the transforms in order, and returns the same schema object for ea
 })
 
 test('masks a decimal with a zero of its own scale', () => {
-  const chain = openTransforms(configWith({ transforms: 't', 'transforms.t.type': 'MaskField$Value', 'transforms.t.fields': 'pay' }))
+  const chain = openTransforms(
+    configWith({ transforms: 't', 'transforms.t.type': 'MaskField$Value', 'transforms.t.fields': 'pay' })
+  )
   const pay: Schema = { type: 'bytes', optional: false, name: logicalTypes.decimal, parameters: { scale: '2' } }
-  const masked = chain(recordOf({ type: 'struct', optional: false, fields: [{ name: 'pay', schema: pay }] }, [decimalBytes('9.5', 2)!]))!
+  const masked = chain(
+    recordOf({ type: 'struct', optional: false, fields: [{ name: 'pay', schema: pay }] }, [decimalBytes('9.5', 2)!])
+  )!
   expect(plainJson(masked.valueSchema, masked.value)).toBe('{"pay":0.00}')
 })
 
 test('does not pass on a change event that it cannot unwrap for lack of a schema', () => {
   const chain = openTransforms(configWith({ transforms: 'unwrap', 'transforms.unwrap.type': 'ExtractNewRecordState' }))
-  const event = new Map<Value, Value>([['op', 'c'], ['source', new Map()], ['after', new Map()]])
+  const event = new Map<Value, Value>([
+    ['op', 'c'],
+    ['source', new Map()],
+    ['after', new Map()]
+  ])
   expect(() => chain(recordOf(null, event))).toThrow('Transform unwrap failed. The change event has no schema.')
 })

@@ -7,6 +7,8 @@ import { jsonWriters, type WriteOptions, writeUntyped } from './write.ts'
 
 export interface JsonOptions extends WriteOptions {
   readonly hasSchemas: boolean
+  /** Kafka writes a null that has a schema as JSON, which does not delete the key from a compacted topic. */
+  readonly isNullTombstone?: boolean
   /** The schema of all records, which then have no envelope (KIP-1054). */
   readonly schemaContent?: string | undefined
 }
@@ -21,7 +23,7 @@ export function jsonConverter(options: JsonOptions): Converter {
   const fixed = options.schemaContent ? decoder.compile(parseBytes(Buffer.from(options.schemaContent))) : undefined
   return {
     encode(_topic, schema, value) {
-      if (schema === null && value === null) return null
+      if (value === null && (schema === null || options.isNullTombstone)) return null
       const payload = schema === null ? writeUntyped(value) : writerOf(schema)(value)
       if (!options.hasSchemas) return Buffer.from(payload)
       if (schema === null) return Buffer.from(`{"schema":null,"payload":${payload}}`)

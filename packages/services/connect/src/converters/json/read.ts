@@ -30,7 +30,11 @@ export const parseWithLongIntegers = (text: string): unknown =>
   JSON.parse(text.replace(LONG_INTEGER, `$1{${JSON.stringify(DIGITS)}:"$2"}`))
 
 const isObject = (json: unknown): json is Readonly<Record<string, unknown>> =>
-  typeof json === 'object' && json !== null && !Array.isArray(json) && !(json instanceof JsonNumber) && !(DIGITS in json)
+  typeof json === 'object' &&
+  json !== null &&
+  !Array.isArray(json) &&
+  !(json instanceof JsonNumber) &&
+  !(DIGITS in json)
 
 function exactNumberOf(json: unknown): JsonNumber | undefined {
   if (json instanceof JsonNumber) return json
