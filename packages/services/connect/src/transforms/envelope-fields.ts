@@ -1,7 +1,6 @@
-import type { Field, StructSchema, Value } from '../kit/index.ts'
+import { type Field, RecordError, type StructSchema, type Value } from '../kit/index.ts'
 import { fieldIndexes } from '../values/access.ts'
 import { basicsOf, type Row } from './structs.ts'
-import { RecordError } from '../kit/index.ts'
 
 /** An entry of `add.fields` or `add.headers`, such as `op` or `source.ts_ms:changed_at`. */
 export interface FieldReference {

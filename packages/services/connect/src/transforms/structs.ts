@@ -1,7 +1,6 @@
 import { type Field, RecordError, type Schema, type StructSchema, type Value } from '../kit/index.ts'
 import { isList, isMap, perSchema, type TypedValue } from '../values/index.ts'
 
-export type Reshape = (data: TypedValue) => TypedValue
 export type Row = readonly Value[]
 
 export const valueAt = (row: Row, index: number, { schema }: Field, replacesNull: boolean): Value =>
