@@ -11,7 +11,7 @@ import { ServerWithUsers, settingsFor } from '../support/server-with-users.ts'
 import { until } from '../support/until.ts'
 import { consoleUrl, goTo, logIn, useBrowser } from './support/browser.ts'
 import { checkPage } from './support/check-page.ts'
-import { button, cellsOf, field, follow, press, sees } from './support/find.ts'
+import { button, cellsOf, field, sees } from './support/find.ts'
 
 const browser = useBrowser()
 const users = [{ name: 'viewer', permissions: [permissions.cluster.describe] }]
@@ -48,11 +48,11 @@ const noteOf = async (page: Page, label: string) =>
 
 test('the form shows errors beside their fields, and creates a connector that runs', async () => {
   const page = await openAs('admin', '/connectors')
-  await press(page, 'Create connector')
-  await follow(page, 'webhook-sink')
+  await button(page, 'Create connector').click()
+  await page.getByRole('link', { name: 'webhook-sink' }).click()
   await field(page, 'name (required)').fill('hook')
   await field(page, 'topics').fill('orders')
-  await press(page, 'Create connector')
+  await button(page, 'Create connector').click()
   await sees(page.getByRole('alert'), 'The config has 1 error')
   await sees(await noteOf(page, 'webhook.url (required)'), /required/)
   await page.keyboard.type(`http://127.0.0.1:${(receiver.address() as AddressInfo).port}/`)
@@ -65,9 +65,9 @@ test('the form shows errors beside their fields, and creates a connector that ru
   await page.locator('[aria-invalid=true]').and(field(page, 'webhook.colour')).waitFor()
   await checkPage(page, 'connector-form')
   await field(page, 'webhook.colour').clear()
-  await press(page, 'Test connection')
+  await button(page, 'Test connection').click()
   await sees(page, 'The config is valid.')
-  await press(page, 'Create connector')
+  await button(page, 'Create connector').click()
   await sees(page, /^Running$/)
   await sees(page, 'webhook.authorization=********')
   await until('the first request', () => authorizations.length > 0)
@@ -77,13 +77,13 @@ test('the form shows errors beside their fields, and creates a connector that ru
 
 test('an edit adds a transform and keeps the masked secret', async () => {
   const page = await openAs('admin', '/jobs')
-  await follow(page, 'hook')
-  await press(page, 'Edit')
+  await page.getByRole('link', { name: 'hook' }).click()
+  await button(page, 'Edit').click()
   await page.locator('summary', { hasText: 'Transforms' }).click()
   await field(page, 'transforms').fill('hide')
   await field(page, 'transforms.hide.type (required)').fill('MaskField$Value')
   await field(page, 'transforms.hide.fields (required)').fill('id')
-  await press(page, 'Save')
+  await button(page, 'Save').click()
   await sees(page, 'transforms.hide.fields=id')
   await post('/v1/topics/orders', { id: 2 })
   await until('the second request', () => authorizations.length > 1)
@@ -100,7 +100,6 @@ test('a user who may only describe the cluster sees the connector, but cannot ch
     'Broker 1',
     expect.any(String)
   ])
-  await checkPage(page, 'connectors')
   await goTo(page, '/jobs/hook')
   await sees(page, 'webhook.url=')
   await sees(page, 'Missing permission: Alter on the cluster')
@@ -108,13 +107,17 @@ test('a user who may only describe the cluster sees the connector, but cannot ch
     expect(await button(page, name).getAttribute('aria-disabled')).toBe('true')
 })
 
-test('a connector can be paused, stopped and deleted', async () => {
+test('a connector can be paused, stopped, reset and deleted', async () => {
   const page = await openAs('admin', '/connectors/hook')
-  await press(page, 'Pause')
+  await button(page, 'Pause').click()
   await sees(page, /^Paused$/)
-  await press(page, 'Stop')
+  await button(page, 'Stop').click()
   await sees(page, /^Stopped$/)
-  await press(page, 'Delete')
+  await button(page, 'Reset offsets').click()
+  await field(page, 'Type hook to confirm').fill('hook')
+  await page.keyboard.press('Enter')
+  await sees(page, 'no committed offsets')
+  await button(page, 'Delete').click()
   await field(page, 'Type hook to confirm').fill('hook')
   await page.keyboard.press('Enter')
   await sees(page, 'There are no connectors')

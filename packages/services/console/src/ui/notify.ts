@@ -17,11 +17,11 @@ const UNDO_MS = 600_000
 
 export const notices = signal<readonly Notice[]>([])
 
-/** Notices that report a failure or offer `undo` stay visible for ten minutes, even if the user opens another page. */
+/** Failures, warnings and notices that offer `undo` stay visible for ten minutes, even if the user opens another page. */
 export function notify(text: string, options: NoticeOptions = {}): void {
   const notice = { text, ...options }
   notices.value = [...notices.value.filter((earlier) => earlier.undo !== undefined), notice]
-  after(options.undo !== undefined || options.tone === 'bad' ? UNDO_MS : PLAIN_MS, () => dismiss(notice))
+  after(options.undo !== undefined || options.tone === 'bad' || options.tone === 'warn' ? UNDO_MS : PLAIN_MS, () => dismiss(notice))
 }
 
 export function dismiss(notice: Notice): void {

@@ -51,7 +51,9 @@ export class ConnectClient {
     const { message = `${where} sent an unexpected response with HTTP status ${status}` } = parsed ?? {}
     const listing = path.startsWith('/connectors/') ? 'list' : 'plugins'
     const hint = status === 404 ? `${message.endsWith('.') ? '' : '.'} See \`gregor connectors ${listing}\`.` : ''
-    throw new CommandError(printableLines(message) + hint)
+    // Connect repeats an error that concerns two keys, and refers to a URL that is of no use here.
+    const lines = new Set(message.split('\n').filter((line) => !line.startsWith('You can also find the above list')))
+    throw new CommandError(printableLines([...lines].join('\n')) + hint)
   }
 
   status(name: string): Promise<ConnectorStatus> {

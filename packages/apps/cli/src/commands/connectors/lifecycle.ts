@@ -39,7 +39,7 @@ export async function awaitState(
     const isSettled = runningSinceMs === undefined || nowMs - runningSinceMs >= SETTLE_MS
     if (wanted.includes(state) && (isSettled || isLate)) return report(true)
     if (state === 'failed' && wanted.includes('running')) {
-      const advice = `The connector exists and is started again automatically. Change its config with \`gregor connectors update\`.`
+      const advice = `It is started again automatically. If its config is the cause, run \`gregor connectors update\`.`
       return report(false, `. ${error}\n${advice}`)
     }
     if (wait === 0) return report(true)
@@ -96,7 +96,7 @@ export async function remove(
   const { leavesBehind } = (await client.status(name)).gregor
   if (dropSlot && leavesBehind === null) throw new InvalidInputError(printable(`${name} has no replication slot`))
   const cost = 'Postgres keeps its write-ahead log for an unused slot, which can fill its disk.'
-  const question = printable(`Deleting ${name} leaves ${leavesBehind}. ${cost} Drop the slot too?`)
+  const question = printable(`Deleting ${name} leaves ${leavesBehind}. ${cost} Drop the slot and delete the offsets?`)
   const cleansUp = dropSlot || (leavesBehind !== null && !keepSlot && (await confirm(question)))
   const path = connectorPath(name) + (cleansUp ? '?cleanup=true' : '')
   const { message } = await client.call<{ readonly message?: string }>('DELETE', path)

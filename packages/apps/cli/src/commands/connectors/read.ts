@@ -46,7 +46,7 @@ export async function describe(session: Session, name: string, options: ClientOp
     owner,
     'last error': error,
     memory: memoryBytes === null ? null : sizeText(memoryBytes),
-    tasks: status.tasks.map((task) => `${task.id} ${task.state.toLowerCase()}`).join(', ') || null,
+    tasks: status.tasks.map((task) => `task ${task.id} ${task.state.toLowerCase()}`).join(', ') || null,
     topics,
     details
   })

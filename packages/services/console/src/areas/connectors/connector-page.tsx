@@ -52,10 +52,10 @@ function Details({ status }: Props) {
     Restarts: countText(job.restarts)
   }
   const more = {
-    Tasks: tasks.length === 0 ? <Dash /> : tasks.map(({ id, state }) => `${id}: ${state.toLowerCase()}`).join(', '),
+    Tasks: tasks.length === 0 ? <Dash /> : tasks.map(({ id, state }) => `task ${id} ${state.toLowerCase()}`).join(', '),
     Topics: topics.error ? <Text muted value={topics.error.message} /> : <Topics names={topics.data?.[name]?.topics} />,
     Owner: <Text value={job.owner} />,
-    ...Object.fromEntries(Object.entries(job.details).map(detailFact))
+    ...Object.fromEntries(Object.entries(job.details).filter(([key]) => key !== 'error').map(detailFact))
   }
   return (
     <>
@@ -97,14 +97,18 @@ function Topics({ names = [] }: { readonly names: readonly string[] | undefined 
   )
 }
 
-const fieldsText = (fields: ConnectorOffset['offset']): string =>
-  Object.entries(fields ?? {})
-    .map(([name, value]) => `${name.replace(/^kafka_/, '')}: ${String(value)}`)
+function fieldsText(fields: ConnectorOffset['offset']): string {
+  const { kafka_topic: topic, kafka_partition: partition, kafka_offset: offset } = fields ?? {}
+  if (typeof topic === 'string') return `${topic}-${Number(partition)}`
+  if (typeof offset === 'number') return countText(offset)
+  return Object.entries(fields ?? {})
+    .map(([name, value]) => `${name}: ${String(value)}`)
     .join(', ')
+}
 
 const offsetColumns: readonly Column<ConnectorOffset>[] = [
   { title: 'Partition', cell: ({ partition }) => <Text value={fieldsText(partition)} /> },
-  { title: 'Position', cell: ({ offset }) => <Text value={fieldsText(offset)} /> }
+  { title: 'Offset', cell: ({ offset }) => <Text value={fieldsText(offset)} /> }
 ]
 
 function Offsets({ status }: Props) {

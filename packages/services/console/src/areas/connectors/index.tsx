@@ -64,7 +64,7 @@ function Connectors() {
     </Button>
   )
   return (
-    <Page title="Connectors" summary="They move records between topics and other systems." actions={create}>
+    <Page title="Connectors" summary="The jobs that copy records between topics and other systems." actions={create}>
       <Loaded resource={resource}>
         {(byName) => {
           const names = Object.keys(byName).toSorted()
@@ -92,7 +92,15 @@ function Connectors() {
 }
 
 const pluginColumns: readonly Column<PluginInfo>[] = [
-  { title: 'Class', cell: (plugin) => <TextLink href={path`#/connectors/new/${plugin.class}`} value={plugin.class} /> },
+  {
+    title: 'Class',
+    cell: ({ class: name }) => (
+      <>
+        <TextLink href={path`#/connectors/new/${name}`} value={name.split('.').at(-1)!} />
+        {name.includes('.') && <Text small value={name.slice(0, name.lastIndexOf('.'))} />}
+      </>
+    )
+  },
   { title: 'Type', kind: 'narrow', cell: ({ type }) => type },
   { title: 'Purpose', cell: ({ gregor }) => <Sentence value={gregor.documentation} /> }
 ]

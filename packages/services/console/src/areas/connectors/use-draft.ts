@@ -31,6 +31,7 @@ export function useDraft(initial: ConnectorConfig) {
     return () => outdated.abort()
   }, [settled, attempt.value])
 
+  const verdict = checked.value?.config === config.value ? checked.value.validation : undefined
   return {
     config: config.value,
     resource: {
@@ -39,7 +40,7 @@ export function useDraft(initial: ConnectorConfig) {
       reload: () => void attempt.value++
     },
     /** The result of `check`, if nothing has changed since. */
-    verdict: checked.value?.config === config.value ? checked.value.validation : undefined,
+    verdict,
     set(key: string, value: string): void {
       const others = Object.entries(config.value).filter(([name]) => name !== key)
       config.value = Object.fromEntries(value === '' ? others : [...others, [key, value]])
@@ -50,19 +51,11 @@ export function useDraft(initial: ConnectorConfig) {
       checked.value = { config: sent, validation }
       return validation
     },
-    /** An empty field shows no error before the first check. A checked field keeps its error until it is changed. */
+    /** An empty field shows no error before the first check. */
     problemsOf(key: string): { error: string | undefined; warning: string | undefined } {
-      const last = checked.value
-      const isChecked = last !== undefined && last.config[key] === config.value[key]
-      const values = [
-        (last !== undefined || key in config.value) && entryOf(live.value, key)?.value,
-        isChecked && entryOf(last.validation, key)?.value
-      ].filter((value) => typeof value === 'object')
-      const joined = (messages: readonly string[]) => [...new Set(messages)].join(' ') || undefined
-      return {
-        error: joined(values.flatMap(({ errors }) => errors)),
-        warning: joined(values.flatMap(({ gregor }) => gregor.warnings))
-      }
+      const isShown = checked.value !== undefined || key in config.value
+      const value = isShown ? entryOf(verdict ?? live.value, key)?.value : undefined
+      return { error: value?.errors.join(' ') || undefined, warning: value?.gregor.warnings.join(' ') || undefined }
     }
   }
 }
