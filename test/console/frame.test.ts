@@ -70,6 +70,8 @@ test('a login redirects to the requested page, and a read-only console disables 
   await goTo(page, `/sql?q=${encodeURIComponent('/* why */ drop STREAM s')}`)
   await page.getByRole('button', { name: 'Run' }).press('Enter')
   await page.getByRole('alert').getByText('so it runs only queries').waitFor()
+  const pause = `fetch('../connect/connectors/a/pause', { method: 'PUT', headers: { 'X-Gregor-Console': '1' } })`
+  expect(await page.evaluate(`${pause}.then((response) => response.text())`)).toContain('console.read.only')
   await page.getByRole('button', { name: 'Log out' }).click()
   await page.getByRole('heading', { name: 'Log in' }).waitFor()
 })

@@ -21,7 +21,9 @@ export const notices = signal<readonly Notice[]>([])
 export function notify(text: string, options: NoticeOptions = {}): void {
   const notice = { text, ...options }
   notices.value = [...notices.value.filter((earlier) => earlier.undo !== undefined), notice]
-  after(options.undo !== undefined || options.tone === 'bad' || options.tone === 'warn' ? UNDO_MS : PLAIN_MS, () => dismiss(notice))
+  after(options.undo !== undefined || options.tone === 'bad' || options.tone === 'warn' ? UNDO_MS : PLAIN_MS, () =>
+    dismiss(notice)
+  )
 }
 
 export function dismiss(notice: Notice): void {

@@ -55,7 +55,11 @@ function Details({ status }: Props) {
     Tasks: tasks.length === 0 ? <Dash /> : tasks.map(({ id, state }) => `task ${id} ${state.toLowerCase()}`).join(', '),
     Topics: topics.error ? <Text muted value={topics.error.message} /> : <Topics names={topics.data?.[name]?.topics} />,
     Owner: <Text value={job.owner} />,
-    ...Object.fromEntries(Object.entries(job.details).filter(([key]) => key !== 'error').map(detailFact))
+    ...Object.fromEntries(
+      Object.entries(job.details)
+        .filter(([key]) => key !== 'error')
+        .map(detailFact)
+    )
   }
   return (
     <>

@@ -25,7 +25,8 @@ export function KeyField({ name, entry, warning, onChange, ...field }: KeyFieldP
     return <Select {...field} label={label} hint={hint} options={options} onChange={onChange} />
   }
   // An input of one line would remove the line breaks of a pasted key or certificate.
-  const hasLines = name.endsWith('.private.key') || /\bPEM\b(?! file)/.test(documentation ?? '') || field.value.includes('\n')
+  const hasLines =
+    name.endsWith('.private.key') || /\bPEM\b(?! file)/.test(documentation ?? '') || field.value.includes('\n')
   const isReference = /^\$\{(?:file|env):/.test(field.value)
   // The mask stands for the whole secret, so typing replaces it.
   const replaceMask = (typed: string): void => onChange(/^\**$/.test(typed) ? '' : typed.replace(SECRET_MASK, ''))
