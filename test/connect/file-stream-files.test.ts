@@ -27,9 +27,8 @@ function follow(
 ) {
   if (content !== undefined) writeFileSync(join(root, filename), content)
   const context = contextFor(filename, given, tolerates)
-  const batches = fileStreamSource
-    .read(context, [{ partition: { filename }, offset: { position } }])
-    [Symbol.asyncIterator]()
+  const source = fileStreamSource.read(context, [{ partition: { filename }, offset: { position } }])
+  const batches = source[Symbol.asyncIterator]()
   const next = async () => {
     const { records, offsets } = (await batches.next()).value as SourceBatch
     return [records.map(({ value }) => value), offsets[0]!.offset!['position']]
