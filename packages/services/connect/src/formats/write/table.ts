@@ -14,6 +14,13 @@ export interface Table {
 
 /** The name of the only column if the values are not structs or objects. */
 const VALUE = 'value'
+/** A small row becomes large if the table has many columns. */
+const CHUNK_CELLS = 50_000
+/**
+ * A Parquet writer keeps metadata in memory for each column of each row group, and the number of row groups grows with
+ * the number of cells. This limit on cells times columns allows about 30,000 entries.
+ */
+const SPARSE_COST_MAX = 1e10
 
 const wrapped = perSchema((schema): Schema =>
   isGroup(schema) ? schema : { type: 'struct', optional: false, fields: [{ name: VALUE, schema }] }
@@ -66,9 +73,7 @@ export async function tableOf(rows: Rows): Promise<Table> {
   const schemas = rows.schemas.filter((it) => it !== null).toSorted((a, b) => (a.version ?? 0) - (b.version ?? 0))
   let hasColumns = true
   if (rows.schemas.includes(null)) {
-    const inference = new Inference()
-    for await (const chunk of rows.chunks()) for (const row of chunk) if (row.schema === null) inference.add(row.value)
-    const inferred = inference.schema
+    const inferred = await inferredSchema(rows)
     hasColumns = inferred.type === 'struct'
     schemas.unshift(wrapped(inferred))
   }
@@ -80,14 +85,39 @@ export async function tableOf(rows: Rows): Promise<Table> {
     return schemaless(hasColumns ? row.value : new Map([[VALUE, row.value]]))
   }
   async function* chunks(): Table['chunks'] {
-    for await (const chunk of rows.chunks()) yield chunk.map(convert) as Value[][]
+    const step = Math.ceil(CHUNK_CELLS / columnCount(schema))
+    for await (const chunk of rows.chunks())
+      for (let at = 0; at < chunk.length; at += step) yield chunk.slice(at, at + step).map(convert) as Value[][]
   }
   return { schema, chunks: chunks() }
 }
 
+function columnCount(schema: Schema): number {
+  if (schema.type === 'array') return columnCount(schema.items)
+  return isGroup(schema) ? schema.fields.reduce((sum, field) => sum + columnCount(field.schema), 0) : 1
+}
+
+/** Returns a string's schema if the objects have too many different keys to be stored as columns. */
+async function inferredSchema(rows: Rows): Promise<Schema> {
+  const inference = new Inference()
+  let [count, bytes] = [0, 0]
+  for await (const chunk of rows.chunks()) {
+    for (const { schema, value } of chunk) {
+      if (schema !== null) continue
+      inference.add(value)
+      count++
+      bytes += sizeOf(value)
+    }
+  }
+  const { schema } = inference
+  const columns = columnCount(schema)
+  const isTooSparse = count * columns > bytes && count * columns ** 2 > SPARSE_COST_MAX
+  return isTooSparse ? { type: 'string', optional: true } : schema
+}
+
 /** Estimates the number of bytes that a value takes without compression. */
 export function sizeOf(value: Value): number {
-  if (value === null) return 1
+  if (value === null) return 4
   if (typeof value === 'string' || value instanceof Uint8Array) return value.length + 1
   if (typeof value !== 'object') return 8
   if (value instanceof JsonNumber) return value.text.length + 1
