@@ -93,7 +93,7 @@ const faults: Record<string, (broker: number) => Promise<void>> = {
     await cluster.ready(60_000)
   },
   async freezeUntilSuccessorWrites(broker) {
-    const pids = [...taskProcesses(cluster, broker, 'connector-process'), cluster.process(broker).pid!]
+    const pids = [...taskProcesses(cluster, broker, 'connector-process'), cluster.process(broker).pid]
     for (const pid of pids) signalTask(pid, 'SIGSTOP')
     try {
       const other = new ConnectClient(cluster, { broker: (broker % 3) + 1 })

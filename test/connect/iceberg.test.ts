@@ -20,7 +20,7 @@ const block = (language: string): string => page.split(`\`\`\`${language}\n`)[1]
 const optional = process.env['CONNECT_ICEBERG'] === '1' ? test : test.skip
 
 afterAll(async () => {
-  for (const cleanUp of cleanUps.reverse()) await cleanUp()
+  for (const cleanUp of cleanUps.toReversed()) await cleanUp()
   rmSync(lake, { recursive: true })
 })
 
