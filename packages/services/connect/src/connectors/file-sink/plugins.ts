@@ -1,6 +1,7 @@
 import type { Config, Plugin, Sink } from '../../kit/index.ts'
 import { brokerOfTransport, checkTransport, transportKeys } from '../../transports/keys.ts'
-import { checkConfluent, confluentKeys, confluentSettings, confluentTuningKeys } from './confluent-keys.ts'
+import { confluentKeys, confluentTuningKeys } from './confluent-keys.ts'
+import { checkConfluent, confluentSettings } from './confluent-settings.ts'
 import { checkFiles, fileKeys, fileSettings } from './keys.ts'
 import { checkS3, s3Keys } from './s3-keys.ts'
 import type { SinkSettings } from './settings.ts'

@@ -1,7 +1,7 @@
 import { logicalTypes, type PrimitiveType, RecordError, type Schema, type Value } from '../../kit/index.ts'
 import { logicalText, plainJson, temporalOf, unscaledOf } from '../../values/index.ts'
 
-export type TimeUnit = 'millis' | 'micros' | 'nanos'
+type TimeUnit = 'millis' | 'micros' | 'nanos'
 
 type LeafType =
   | { readonly type: PrimitiveType | 'date' }
