@@ -240,6 +240,15 @@ describe('Protobuf', () => {
     expect(read).toBe('{"before":null,"after":{"id":7,"status":"new","total":-12.50}}')
   })
 
+  test.each([
+    ['protobuf', '{"day":"2024-01-02"}'],
+    [PROTOBUF, '{"day":19724}']
+  ])("reads Debezium's date that %s wrote as %s", async (name, expected) => {
+    const day: Schema = { type: 'int32', optional: true, name: 'io.debezium.time.Date' }
+    const schema = { ...envelope, fields: [{ name: 'day', schema: day }] }
+    expect((await roundTrip(name, schema, [19_724])).json).toBe(expected)
+  })
+
   test('writes a primitive in a wrapper message', async () => {
     expect((await roundTrip(PROTOBUF, { type: 'string', optional: false }, 'line')).json).toBe('"line"')
   })

@@ -154,8 +154,14 @@ class ProtoMapper {
   }
 
   #single(field: ProtoMessageField): Mapped {
-    const { resolvedType } = field
     const params = this.#paramsOf(field)
+    const { schema, convert } = this.#unnamed(field, params)
+    const name = params.get('connect.name')
+    return { schema: name === undefined ? schema : { ...schema, name }, convert }
+  }
+
+  #unnamed(field: ProtoMessageField, params: ReadonlyMap<string, string>): Mapped {
+    const { resolvedType } = field
     if (resolvedType === null) return this.#scalar(field.type, params.get('connect.type'))
     if ('fieldsArray' in resolvedType)
       return wellKnown(resolvedType.fullName, params, this.#isNative) ?? this.#message(resolvedType, this.#isNative)

@@ -96,10 +96,12 @@ export class ProtoPrinter {
   }
 
   #metaOf({ type, name, parameters }: Schema): string {
+    // Confluent's converter drops the names of Debezium's types, so a sink would take a date for an integer.
+    const typeName = this.#options.isNative && name?.startsWith('io.debezium.') ? name : undefined
     const params =
       name === logicalTypes.decimal
         ? { precision: parameters?.[PRECISION], scale: parameters?.['scale'] ?? '0' }
-        : { 'connect.type': type === 'int8' || type === 'int16' ? type : undefined }
+        : { 'connect.type': type === 'int8' || type === 'int16' ? type : undefined, 'connect.name': typeName }
     const pairs = Object.entries(params).flatMap(([key, value]) =>
       value === undefined ? [] : `{ key: "${key}", value: ${JSON.stringify(value)} }`
     )
