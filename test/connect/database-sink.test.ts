@@ -488,12 +488,10 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
         `BEGIN; ${pick("SET deadlock_timeout = '1min';", '')} UPDATE locked SET v = 'b' WHERE id IN (2, 3, 4, 5, 6)`
       )
       const failure = failureOf(task.write(event('u', 1, { v: 'c' }), event('u', 2, { v: 'c' })))
-      const waiting = pick(
-        'SELECT 1 FROM pg_locks WHERE NOT granted',
-        "SELECT 1 FROM information_schema.global_status WHERE variable_name = 'innodb_row_lock_current_waits' AND variable_value > 0"
-      )
-      await until('the sink waits for a lock', async () => (await other.query(waiting)).length > 0)
-      await other.query("UPDATE locked SET v = 'b' WHERE id = 1; COMMIT").finally(() => other.close())
+      const unlocked = 'SELECT id FROM locked WHERE id = 1 FOR UPDATE SKIP LOCKED'
+      await until('the sink has locked its first row', async () => (await query(unlocked)).length === 0)
+      await other.query("UPDATE locked SET v = 'b' WHERE id = 1; COMMIT")
+      await other.close()
       expect(await failure).toEqual(badTarget(/deadlock/i))
     })
   })

@@ -23,15 +23,25 @@ export interface TestDatabase {
 
 export const databasePassword = 'sink-secret'
 
-/** Runs queries on one session, which is opened again after the server has restarted. */
+/** Runs queries on one session, which is opened again after an error or a restart. */
 function sharedSession(open: () => Promise<Session>) {
   let session: Promise<Session> | undefined
+  const close = async () => {
+    const closing = session
+    session = undefined
+    await closing?.then((opened) => opened.close()).catch(() => {})
+  }
   return {
-    query: async (sql: string) => (await (session ??= open())).query(sql),
-    close: async () => {
-      await (await session)?.close()
-      session = undefined
-    }
+    query: async (sql: string) => {
+      const used = (session ??= open())
+      return used
+        .then((opened) => opened.query(sql))
+        .catch((error: unknown) => {
+          if (session === used) void close()
+          throw error
+        })
+    },
+    close
   }
 }
 
@@ -60,10 +70,11 @@ export async function startPostgresDatabase(): Promise<TestDatabase> {
       await query('SELECT pg_reload_conf(), pg_sleep(0.1)')
     },
     restart: () =>
-      close()
-        .then(() => server.kill())
-        .then(() => server.start()),
-    dispose: () => close().finally(() => server.dispose())
+      server
+        .kill()
+        .then(() => server.start())
+        .then(close),
+    dispose: () => close().then(() => server.dispose())
   }
 }
 
@@ -95,7 +106,7 @@ export async function startMariaDatabase(certificate?: IssuedCertificate): Promi
     open,
     query,
     setReadOnly: async (isReadOnly) => void (await query(`SET GLOBAL read_only = ${isReadOnly}`)),
-    restart: () => close().then(() => server.restart()),
-    dispose: () => close().finally(() => server.dispose())
+    restart: () => server.restart().then(close),
+    dispose: () => close().then(() => server.dispose())
   }
 }

@@ -72,11 +72,12 @@ export const debeziumNames: ReadonlyMap<string, string> = new Map([
 ])
 
 const renamed = (key: ConfigKey): ConfigKey => ({ ...key, name: debeziumNames.get(key.name)! })
-const alias = ({ default: _, ...key }: ConfigKey, name: string): ConfigKey => ({
-  ...key,
+const alias = ({ name: original, type, choices }: ConfigKey, name: string): ConfigKey => ({
   name,
+  type,
+  ...(choices && { choices }),
   group: 'Alternative names',
-  doc: `The same as ${key.name}.`
+  doc: `The same as ${original}.`
 })
 
 export const shortKeys: readonly ConfigKey[] = [

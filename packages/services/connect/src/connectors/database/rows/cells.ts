@@ -38,7 +38,7 @@ export function encoderOf(conversion: Conversion): Encoder {
     case 'timestamp':
     case 'timestamptz':
       return (value) => {
-        const iso = !isTemporal && isNumber(value) ? untypedTemporal(value, column, isEnvelope) : text(value)
+        const iso = !isTemporal && isNumber(value) ? untypedTemporal(text(value), column, isEnvelope) : text(value)
         return fitTemporal(iso, column, engine)
       }
     case 'interval': {

@@ -1,5 +1,4 @@
-import { JsonNumber } from '@gregor/schemas'
-import { RecordError, type Value } from '../../../kit/index.ts'
+import { RecordError } from '../../../kit/index.ts'
 import { type Temporal, temporalText } from '../../../values/index.ts'
 import type { Engine } from '../config/jdbc-url.ts'
 import type { Column } from '../database.ts'
@@ -22,8 +21,7 @@ export function temporalCell(temporal: Temporal, amount: number | bigint): strin
  * Reads an integer that has no logical type. Debezium chooses its unit by the precision of the source column, which is
  * assumed to equal that of the target. Outside a change event, Kafka Connect's unit applies, which is milliseconds.
  */
-export function untypedTemporal(value: Value, column: Column, isEnvelope: boolean): string {
-  const text = value instanceof JsonNumber ? value.text : String(value as number | bigint)
+export function untypedTemporal(text: string, column: Column, isEnvelope: boolean): string {
   if (!/^-?\d{1,19}$/.test(text)) throw new RecordError('A date or time must be an ISO 8601 string or an integer.')
   const amount = BigInt(text)
   if (column.kind === 'date') return temporalCell({ kind: 'date', nanos: DAY }, amount)

@@ -1,0 +1,35 @@
+import { expect, test } from '@jest/globals'
+import { parseJdbcUrl } from '../../../../src/connectors/database/config/jdbc-url.ts'
+
+test('reads the address, with the default port of each database', () => {
+  expect(parseJdbcUrl('jdbc:postgresql://db/my%20shop')).toMatchObject({ host: 'db', port: 5432, database: 'my shop' })
+  expect(parseJdbcUrl('jdbc:mariadb://[2001:db8::1]/shop')).toMatchObject({ host: '2001:db8::1', port: 3306 })
+})
+
+test.each([
+  ['postgresql://db/shop', 'prefer'],
+  ['postgresql://db/shop?ssl', 'verify-full'],
+  ['postgresql://db/shop?ssl=true&sslmode=require', 'require'],
+  ['mysql://db/shop?sslMode=VERIFY_IDENTITY', 'verify-full'],
+  ['mysql://db/shop?useSSL=false', 'disable'],
+  ['mysql://db/shop?verifyServerCertificate=false&useSSL=true&requireSSL=true', 'require'],
+  ['mysql://db/shop?verifyServerCertificate=true', 'verify-ca'],
+  ['mariadb://db/shop?useSSL=true', 'verify-full']
+])('gives jdbc:%s the TLS mode %s', (url, mode) => {
+  expect(parseJdbcUrl(`jdbc:${url}`).tlsMode).toBe(mode)
+})
+
+test.each([
+  ['postgresql://db/shop?socketFactory=hunter2', /socketFactory is not supported/],
+  ['mysql://db/shop?allowLoadLocalInfile=true', /allowLoadLocalInfile is not supported/],
+  ['mysql://db/shop?serverTimezone=Europe/Berlin', /serverTimezone is not supported/],
+  ['mysql://db/shop?password=hunter2', /connection\.password/],
+  ['mysql://db/shop?sslMode=hunter2', /TLS mode/],
+  ['postgresql://db/shop?sslrootcert=ca.pem', /verify-ca/],
+  ['mysql://user:hunter2@db/shop', /Expected jdbc:/],
+  ['postgresql://one,two/shop', /Expected jdbc:/],
+  ['sqlite:shop.db', /Expected jdbc:/]
+])('rejects jdbc:%s without quoting a value', (url, message) => {
+  expect(() => parseJdbcUrl(`jdbc:${url}`)).toThrow(message)
+  expect(() => parseJdbcUrl(`jdbc:${url}`)).not.toThrow('hunter2')
+})
