@@ -4,12 +4,15 @@ import { join } from 'node:path'
 import type { ConnectorStatus, Validation } from '@gregor/admin/connect'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { http } from '../support/http.ts'
+import { http, type HttpReply } from '../support/http.ts'
 import { freePorts } from '../support/ports.ts'
 import { run } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
+import { ConnectClient } from './support/connect.ts'
 import { type KafkaConnect, startKafkaConnect } from './support/kafka-connect.ts'
+
+const STRING_CONVERTER = 'org.apache.kafka.connect.storage.StringConverter'
 
 let directory: string
 let cluster: TestCluster
@@ -60,29 +63,30 @@ async function transcript(url: string, side: string): Promise<unknown[]> {
     const { status, json, headers } = await send(line, body)
     seen.push({ line, status, body: view(json as never), hasLocation: 'location' in headers })
   }
-  const waitFor = (line: string, pattern: RegExp) =>
-    until(`${side}: ${line} matches ${pattern}`, async () => pattern.test((await send(line)).text), 60_000)
-  const reach = (name: string, state: string, tasks = 1) =>
-    until(
-      `${side}: ${name} is ${state}`,
-      async () => {
-        const status = (await send(`GET /connectors/${name}/status`)).json as Partial<ConnectorStatus>
-        return (
-          status.tasks?.length === tasks && [status.connector!, ...status.tasks].every((one) => one.state === state)
-        )
-      },
-      60_000
-    )
+  const waitFor = (line: string, isReached: (reply: HttpReply) => boolean) =>
+    until(line, async () => isReached(await send(line))).catch(async (cause: unknown) => {
+      const states = [await send(line), await send('GET /connectors?expand=status')].map(({ text }) => text)
+      throw new Error(`${side} did not reach its state: ${[line, ...states, JSON.stringify(seen.at(-1))].join('\n')}`, { cause })
+    })
+  const reach = (name: string, state: string, count = 1) =>
+    waitFor(`GET /connectors/${name}/status`, ({ json }) => {
+      const { connector, tasks } = json as Partial<ConnectorStatus>
+      return tasks?.length === count && [connector!, ...tasks].every((one) => one.state === state)
+    })
   const withoutTasks = (info: object): unknown => comparable({ ...info, tasks: undefined })
 
   await writeFile(join(directory, `${side}.in`), 'one\ntwo\n')
+  // The sink does not read the source's topic, where only Gregor's transaction markers take up offsets.
+  const client = new ConnectClient(cluster)
+  await client.createTopic(`${side}-lines`)
+  for (const line of ['one', 'two']) await client.write(`${side}-lines`, line)
   const source = {
     'connector.class': 'FileStreamSource',
     'tasks.max': 1,
     file: join(directory, 'SIDE.in'),
     topic: 'SIDE'
   }
-  const sink = { 'connector.class': 'FileStreamSink', file: join(directory, 'SIDE.out'), topics: 'SIDE' }
+  const sink = { 'connector.class': 'FileStreamSink', file: join(directory, 'SIDE.out'), topics: 'SIDE-lines', 'value.converter': STRING_CONVERTER }
   await see('GET /')
   await see('GET /connectors')
   for (const path of ['', '/config', '/status', '/tasks', '/topics', '/offsets', '/tasks/0/status'])
@@ -111,7 +115,7 @@ async function transcript(url: string, side: string): Promise<unknown[]> {
   await see('POST /connectors', { name: 'SIDE-in', config: source }, withoutTasks)
   await reach('SIDE-in', 'RUNNING')
   await see('POST /connectors', { name: 'SIDE-in', config: source }, (error) => error)
-  await waitFor('GET /connectors/SIDE-in/offsets', /"position":8/)
+  await waitFor('GET /connectors/SIDE-in/offsets', ({ text }) => text.includes('"position":8'))
   for (const path of ['', '/config', '/status', '/topics', '/offsets', '/tasks/0/status', '/tasks/1/status'])
     await see(`GET /connectors/SIDE-in${path}`)
   await see('GET /connectors/SIDE-in/tasks', undefined, (tasks: { id: object }[]) =>
@@ -141,12 +145,12 @@ async function transcript(url: string, side: string): Promise<unknown[]> {
   await see('GET /connectors/SIDE-in/offsets')
 
   await see('PUT /connectors/SIDE-out/config', sink, withoutTasks)
-  await waitFor('GET /connectors/SIDE-out/offsets', /"kafka_offset":2/)
+  await waitFor('GET /connectors/SIDE-out/offsets', ({ text }) => text.includes('"kafka_offset":2'))
   await see('GET /connectors/SIDE-out/topics')
   await see('PUT /connectors/SIDE-out/stop')
   await reach('SIDE-out', 'STOPPED', 0)
   await see('PUT /connectors/SIDE-out/config', { ...sink, 'tasks.max': '1' })
-  const partition = { kafka_topic: 'SIDE', kafka_partition: 0 }
+  const partition = { kafka_topic: 'SIDE-lines', kafka_partition: 0 }
   for (const offset of [{ kafka_offset: 'x' }, { kafka_offset: 1 }, null]) {
     await see('PATCH /connectors/SIDE-out/offsets', { offsets: [{ partition, offset }] })
     await see('GET /connectors/SIDE-out/offsets')

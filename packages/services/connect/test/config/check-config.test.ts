@@ -25,6 +25,7 @@ test.each<[string, Record<string, string>, string]>([
   ['admin.override.bootstrap.servers', { 'admin.override.bootstrap.servers': 'a:1' }, 'always uses this cluster'],
   ['connector.class', { 'connector.class': 'mysql-source' }, 'available connectors are: '],
   ['name', { name: 'a/b' }, 'A connector name must consist of'],
+  ['name', { name: '..' }, 'cannot be part of a URL'],
   ['tasks.max', { 'tasks.max': '1.5' }, 'Not a number of type INT'],
   ['tasks.max', { 'tasks.max': '0' }, 'must be at least 1'],
   ['auto.create', { 'auto.create': 'yes' }, 'either true or false'],
