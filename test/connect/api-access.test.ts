@@ -48,7 +48,12 @@ beforeAll(async () => {
   await mkdir(join(directory, 'secrets'))
   await once(receiver.listen(0, '127.0.0.1'), 'listening')
   const url = `http://127.0.0.1:${(receiver.address() as AddressInfo).port}/hook?token=url-token`
-  hook = { 'connector.class': 'webhook-sink', topics: 'orders', 'webhook.url': url, 'webhook.authorization': 'plain-token' }
+  hook = {
+    'connector.class': 'webhook-sink',
+    topics: 'orders',
+    'webhook.url': url,
+    'webhook.authorization': 'plain-token'
+  }
   ;[connectPort] = (await freePorts(1)) as [number]
   const users = ['alice', 'bob', 'viewer', 'nobody'].map((name) => ({ name, permissions: [] }))
   cluster = await startTestCluster({
@@ -77,7 +82,11 @@ afterAll(async () => {
 test('connect.port requires the same login and refuses cross-site requests', async () => {
   const url = `http://127.0.0.1:${connectPort}/connectors`
   const user = 'alice:secret'
-  const replies = await Promise.all([http(url), http(url, { user, json: {}, headers: { origin: 'http://example.com' } }), http(url, { user })])
+  const replies = await Promise.all([
+    http(url),
+    http(url, { user, json: {}, headers: { origin: 'http://example.com' } }),
+    http(url, { user })
+  ])
   expect(replies.map(({ status }) => status)).toEqual([401, 403, 200])
 })
 
@@ -92,7 +101,10 @@ test("a sink runs with its owner's permissions, and needs no ACL for its group",
 
 test('only users with Alter on the cluster can change a connector, even its owner', async () => {
   await setAcl('/acls/remove', 'alice', alter)
-  await until('the ACL is removed', async () => (await clientOf('alice').send('PUT /connectors/none/pause')).status === 403)
+  await until(
+    'the ACL is removed',
+    async () => (await clientOf('alice').send('PUT /connectors/none/pause')).status === 403
+  )
   const one = '/connect/connectors/hook'
   const changes = [
     'POST /connect/connectors',
@@ -126,7 +138,11 @@ test('a new address needs the secrets again', async () => {
 })
 
 test('the user who changes a connector becomes its owner, and the change is audited', async () => {
-  const change = { 'webhook.authorization': '${env:GREGOR_SECRET_TOKEN}', 'webhook.max.in.flight': '${env:GREGOR_SECRET_LIMIT}', 'errors.log.enable': true }
+  const change = {
+    'webhook.authorization': '${env:GREGOR_SECRET_TOKEN}',
+    'webhook.max.in.flight': '${env:GREGOR_SECRET_LIMIT}',
+    'errors.log.enable': true
+  }
   const info = await clientOf('bob', 3).ok<ConnectorInfo>('PATCH /connectors/hook/config', change)
   expect(info.config['webhook.authorization']).toBe('${env:GREGOR_SECRET_TOKEN}')
   expect(info.gregor?.warnings).toEqual([expect.stringContaining('errors.log.enable has no effect')])
@@ -142,7 +158,12 @@ test('a restart reads the secret again, and no response or log shows a secret', 
   await alice.ok('PATCH /connectors/hook/config', { 'webhook.authorization': '${file:hook:token}', 'tasks.max': null })
   await clientOf('admin').write('orders', 'second')
   await alice.until('hook', ({ tasks }) => tasks[0]?.trace?.includes('401') === true)
-  const misspelled = { ...hook, name: 'hook', 'webhook.authorisation': 'plain-token', 'tasks.max': '${file:hook:token}' }
+  const misspelled = {
+    ...hook,
+    name: 'hook',
+    'webhook.authorisation': 'plain-token',
+    'tasks.max': '${file:hook:token}'
+  }
   const validation = await alice.ok<Validation>('PUT /connector-plugins/webhook-sink/config/validate', misspelled)
   expect(validation.error_count).toBe(2)
   const paths = [
@@ -160,7 +181,9 @@ test('a restart reads the secret again, and no response or log shows a secret', 
 
 test("the offsets of a webhook's share group can be read, altered and reset", async () => {
   const alice = clientOf('alice', 2)
-  const offsets = (offset: number) => ({ offsets: [{ partition: { kafka_topic: 'orders', kafka_partition: 0 }, offset: { kafka_offset: offset } }] })
+  const offsets = (offset: number) => ({
+    offsets: [{ partition: { kafka_topic: 'orders', kafka_partition: 0 }, offset: { kafka_offset: offset } }]
+  })
   await alice.until('hook', ({ gregor }) => gregor.lag === 0)
   await alice.ok('PUT /connectors/hook/stop')
   expect(await alice.ok('GET /connectors/hook/offsets')).toEqual(offsets(2))
@@ -173,7 +196,10 @@ test("the offsets of a webhook's share group can be read, altered and reset", as
 
 test("a connector cannot use any broker's admin port", async () => {
   for (const broker of [1, 2]) {
-    const { text: message } = await clientOf('alice').send('PUT /connectors/inside/config', { ...hook, 'webhook.url': urlOf(cluster, broker) })
+    const { text: message } = await clientOf('alice').send('PUT /connectors/inside/config', {
+      ...hook,
+      'webhook.url': urlOf(cluster, broker)
+    })
     expect(message).toContain('is a port of this cluster')
   }
 })
@@ -181,16 +207,30 @@ test("a connector cannot use any broker's admin port", async () => {
 test('a pinned connector runs on its broker, and can be moved while that broker is down', async () => {
   const alice = clientOf('alice')
   const file = join(directory, 'orders.txt')
-  const config = { 'connector.class': 'FileStreamSink', topics: 'orders', file, 'value.converter': 'string', 'key.converter': 'string' }
-  expect((await alice.send('PUT /connectors/file/config', { ...config, 'local.broker.id': '7' })).text).toContain('needs broker 7')
+  const config = {
+    'connector.class': 'FileStreamSink',
+    topics: 'orders',
+    file,
+    'value.converter': 'string',
+    'key.converter': 'string'
+  }
+  expect((await alice.send('PUT /connectors/file/config', { ...config, 'local.broker.id': '7' })).text).toContain(
+    'needs broker 7'
+  )
   await alice.create('file', { ...config, 'local.broker.id': '3' })
   expect((await alice.until('file', ({ gregor }) => gregor.lag === 0)).gregor.broker).toBe(3)
   await killBroker(cluster, 3)
-  expect((await alice.status('file')).connector).toMatchObject({ state: 'UNASSIGNED', trace: expect.stringContaining('cannot be checked') })
+  expect((await alice.status('file')).connector).toMatchObject({
+    state: 'UNASSIGNED',
+    trace: expect.stringContaining('cannot be checked')
+  })
   await alice.ok('PUT /connectors/file/pause')
   await alice.ok('PATCH /connectors/file/config', { 'local.broker.id': '2' })
   await alice.ok('PUT /connectors/file/resume')
   await clientOf('admin').write('orders', 'third')
   await until('the line is written', async () => (await readFile(file, 'utf8')).includes('third'), 60_000)
-  expect([await readFile(file, 'utf8'), (await alice.status('file')).gregor.broker]).toEqual(['first\nsecond\nthird\n', 2])
+  expect([await readFile(file, 'utf8'), (await alice.status('file')).gregor.broker]).toEqual([
+    'first\nsecond\nthird\n',
+    2
+  ])
 })

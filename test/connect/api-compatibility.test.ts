@@ -66,7 +66,9 @@ async function transcript(url: string, side: string): Promise<unknown[]> {
   const waitFor = (line: string, isReached: (reply: HttpReply) => boolean) =>
     until(line, async () => isReached(await send(line))).catch(async (cause: unknown) => {
       const states = [await send(line), await send('GET /connectors?expand=status')].map(({ text }) => text)
-      throw new Error(`${side} did not reach its state: ${[line, ...states, JSON.stringify(seen.at(-1))].join('\n')}`, { cause })
+      throw new Error(`${side} did not reach its state: ${[line, ...states, JSON.stringify(seen.at(-1))].join('\n')}`, {
+        cause
+      })
     })
   const reach = (name: string, state: string, count = 1) =>
     waitFor(`GET /connectors/${name}/status`, ({ json }) => {
@@ -86,7 +88,12 @@ async function transcript(url: string, side: string): Promise<unknown[]> {
     file: join(directory, 'SIDE.in'),
     topic: 'SIDE'
   }
-  const sink = { 'connector.class': 'FileStreamSink', file: join(directory, 'SIDE.out'), topics: 'SIDE-lines', 'value.converter': STRING_CONVERTER }
+  const sink = {
+    'connector.class': 'FileStreamSink',
+    file: join(directory, 'SIDE.out'),
+    topics: 'SIDE-lines',
+    'value.converter': STRING_CONVERTER
+  }
   await see('GET /')
   await see('GET /connectors')
   for (const path of ['', '/config', '/status', '/tasks', '/topics', '/offsets', '/tasks/0/status'])

@@ -165,13 +165,17 @@ export class Jobs {
   async #settle(job: StoredJob): Promise<StoredJob> {
     const { name } = job
     const confirm = async (): Promise<string | null> => {
-      const isBrokerDown = job.broker !== undefined && this.#node.metadata.image.brokers.get(job.broker as BrokerId)?.fenced !== false
+      const isBrokerDown =
+        job.broker !== undefined && this.#node.metadata.image.brokers.get(job.broker as BrokerId)?.fenced !== false
       if (!isBrokerDown) return askPeer(this.#node, this.#peer(brokerOf(job, this.#store.leaders)), 'settle', { name })
       // A pinned job can be changed while its broker is down. That broker reads the change before it starts the job.
       if (job.target !== 'running') await this.#resources.fence(job)
       return job.revision
     }
-    const revision = await this.#retry(confirm, `The change to job ${name} is stored, but its broker has not confirmed it`)
+    const revision = await this.#retry(
+      confirm,
+      `The change to job ${name} is stored, but its broker has not confirmed it`
+    )
     if (revision === job.revision) return job
     throw new HttpError(409, `Job ${name} was changed again by another request. See: gregor jobs describe ${name}`)
   }

@@ -11,7 +11,10 @@ export function checkCommonKeys(plugin: Plugin, config: Config): Problem[] {
   const name = config.given.get('name') ?? ''
   return [
     ...problemAt('name', name === '' ? undefined : jobNameProblem(name)?.replace('job', 'connector')),
-    ...problemAt('name', /^\.\.?$/.test(name) ? `The name ${name} cannot be part of a URL. Choose another name.` : undefined),
+    ...problemAt(
+      'name',
+      /^\.\.?$/.test(name) ? `The name ${name} cannot be part of a URL. Choose another name.` : undefined
+    ),
     ...(plugin.type === 'sink' ? checkInput(config) : checkTopicCreation(config)),
     ...checkCounts(config),
     ...checkDeadLetters(plugin, config)
