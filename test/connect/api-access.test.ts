@@ -112,7 +112,10 @@ test('only users with Alter on the cluster can change a connector, even its owne
     `DELETE ${one}`,
     ...['config', 'pause', 'resume', 'stop', 'topics/reset'].map((action) => `PUT ${one}/${action}`),
     ...['restart', 'tasks/0/restart'].map((action) => `POST ${one}/${action}`),
-    ...[`PATCH ${one}/config`, `PATCH ${one}/offsets`, `DELETE ${one}/offsets`, 'DELETE /admin/v1/jobs/hook'],
+    `PATCH ${one}/config`,
+    `PATCH ${one}/offsets`,
+    `DELETE ${one}/offsets`,
+    'DELETE /admin/v1/jobs/hook',
     ...['pause', 'resume', 'restart'].map((action) => `POST /admin/v1/jobs/hook/${action}`)
   ]
   for (const user of ['alice', 'viewer'])
@@ -168,7 +171,10 @@ test('a restart reads the secret again, and no response or log shows a secret', 
   expect(validation.error_count).toBe(2)
   const paths = [
     ...['', '/config', '/status', '/tasks'].map((path) => `/connect/connectors/hook${path}`),
-    ...['/connect/connectors?expand=status&expand=info', '/admin/v1/jobs', '/admin/v1/health', '/metrics']
+    '/connect/connectors?expand=status&expand=info',
+    '/admin/v1/jobs',
+    '/admin/v1/health',
+    '/metrics'
   ]
   const replies = await Promise.all(paths.map((path) => request('admin', `GET ${path}`)))
   expect(replies.map(({ status }) => status)).toEqual(paths.map(() => 200))

@@ -38,7 +38,7 @@ export async function validateConfig(request: HttpRequest): Promise<HttpResponse
   return 'forwarded' in validated ? validated.forwarded : json(validationOf(plugin, given, validated.problems))
 }
 
-export function validationOf(
+function validationOf(
   plugin: Plugin,
   given: Readonly<Record<string, string>>,
   problems: readonly Problem[]

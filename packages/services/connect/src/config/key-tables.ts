@@ -42,7 +42,7 @@ export function keyTables(): KeyTable[] {
 function converterTables(sink: Plugin): KeyTable[] {
   const doc =
     "The default is `json` for a source, `auto` for a sink, and Kafka's `JsonConverter` with schemas under a class name."
-  const choosing = converterKeys(sink, new Map()).map(({ default: _, ...key }) => key)
+  const choosing = converterKeys(sink, new Map()).map((key) => ({ ...key, default: '' }))
   const ofKinds = ['json', 'string', 'avro', 'protobuf', 'json-schema'].map((kind) => ({
     title: `Converter ${kind}`,
     doc: "The same keys exist below `key.converter`. These are the defaults under the short name. The converter's class name brings its original defaults.",

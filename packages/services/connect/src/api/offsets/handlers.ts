@@ -4,7 +4,8 @@ import { isJsonArray, isJsonObject, type Json, parseJson, printJson } from '@gre
 import type { OffsetFields, SourceOffset } from '../../kit/index.ts'
 import { fieldsOf, fieldsText } from '../../runtime/stored-offsets.ts'
 import { connectorOf } from '../stored-connectors.ts'
-import { type OffsetStore, offsetStoreOf } from './offset-store.ts'
+import { offsetStoreOf } from './offset-store.ts'
+import type { OffsetStore } from './ports.ts'
 
 /** The text is built here because a position, such as an LSN, may not fit in a JavaScript number. */
 export async function readOffsets(request: HttpRequest): Promise<HttpResponse> {
@@ -43,7 +44,7 @@ async function change(
   return json({ message: `The offsets for this connector have been ${verb} successfully` })
 }
 
-export function offsetsIn(text: string): SourceOffset[] {
+function offsetsIn(text: string): SourceOffset[] {
   const body = parseJson(text)
   if (!body.ok) throw new HttpError(400, `The body is not JSON: ${body.error}`)
   const offsets = isJsonObject(body.value) ? body.value.get('offsets') : undefined

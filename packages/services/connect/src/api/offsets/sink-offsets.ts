@@ -15,7 +15,7 @@ import { pluginOf } from '../../config/index.ts'
 import type { OffsetFields, SourceOffset } from '../../kit/index.ts'
 import { asBroker } from '../state-topic.ts'
 import type { Connector } from '../stored-connectors.ts'
-import type { OffsetStore } from './offset-store.ts'
+import type { OffsetStore } from './ports.ts'
 
 /** A sink's offsets are those of its consumer group or share group. */
 export function sinkOffsets(request: HttpRequest, connector: Connector): OffsetStore {
