@@ -28,7 +28,8 @@ const pick = <Item>(items: readonly Item[]): Item => items[random.int(items.leng
 
 beforeAll(async () => {
   await Promise.all([
-    startTestCluster().then((started) => (cluster = started)),
+    // A frozen broker must survive, so that its tasks run again beside their successors.
+    startTestCluster({ settings: { 'stopped.process.kill.ms': '0' } }).then((started) => (cluster = started)),
     startPostgresDatabase().then((started) => (postgres = started)),
     startMariaDatabase().then((started) => (mariadb = started))
   ])
