@@ -483,10 +483,10 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       const task = await open('locked', { ...upserts, ...automatic })
       await task.write(...[1, 2, 3, 4, 5, 6].map((id) => event('c', id, { v: 'a' })))
       const other = await databases[engine].open()
+      // A single statement could scan the table, and lock row 1 too.
+      const updates = [2, 3, 4, 5, 6].map((id) => `UPDATE locked SET v = 'b' WHERE id = ${id}`)
       // MariaDB aborts the smaller transaction, and Postgres the one whose timeout ends first.
-      await other.query(
-        `BEGIN; ${pick("SET deadlock_timeout = '1min';", '')} UPDATE locked SET v = 'b' WHERE id IN (2, 3, 4, 5, 6)`
-      )
+      await other.query(`BEGIN; ${pick("SET deadlock_timeout = '1min';", '')} ${updates.join(';')}`)
       const failure = failureOf(task.write(event('u', 1, { v: 'c' }), event('u', 2, { v: 'c' })))
       const unlocked = 'SELECT id FROM locked WHERE id = 1 FOR UPDATE SKIP LOCKED'
       await until('the sink has locked its first row', async () => (await query(unlocked)).length === 0)
