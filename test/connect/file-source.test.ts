@@ -1,0 +1,218 @@
+import { appendFileSync, existsSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { fileSourcePlugins } from '../../packages/services/connect/src/connectors/file-source/plugins.ts'
+import { fileSource } from '../../packages/services/connect/src/connectors/file-source/source.ts'
+import type { ConnectRecord, SourceOffset } from '../../packages/services/connect/src/kit/index.ts'
+import { plainJson } from '../../packages/services/connect/src/values/index.ts'
+import { testContext } from './support/context.ts'
+import { type FileServer, startFileServer, type TransportName } from './support/file-servers.ts'
+
+const names = ['local', 'sftp', 'ftps'] as const
+const servers = {} as Record<TransportName, FileServer>
+beforeAll(() => Promise.all(names.map(async (name) => (servers[name] = await startFileServer(name)))))
+afterAll(() => Promise.all(Object.values(servers).map((server) => server.stop())))
+
+interface Run {
+  /** The task stops after this many listings. */
+  readonly listings?: number
+  readonly afterListing?: (count: number) => void
+  /** Called for each batch. The task is killed if it returns a point relative to the commit. */
+  readonly onBatch?: (count: number) => 'before' | 'after' | undefined | void
+  readonly tolerates?: boolean
+}
+
+/** A connector with its own directory. It stores what the runtime would have committed. */
+class Connector {
+  readonly directory: string
+  readonly records: ConnectRecord[] = []
+  readonly letters: string[] = []
+  readonly offsets = new Map<unknown, SourceOffset>()
+  details: Record<string, unknown> = {}
+  readonly #config: Record<string, string>
+
+  constructor(given: Record<string, string> = {}, server = servers.local) {
+    this.directory = mkdtempSync(join(server.directory, 'in-'))
+    this.#config = { ...server.config, directory: this.directory, topic: 'orders', format: 'jsonl', ...given }
+  }
+
+  get values(): string[] {
+    return this.records.map(({ valueSchema, value }) => plainJson(valueSchema, value))
+  }
+
+  path(name: string): string {
+    return join(this.directory, name)
+  }
+
+  write(name: string, content: string): void {
+    writeFileSync(this.path(name), content)
+  }
+
+  /** Runs a task. Each pause between two listings takes a minute of its clock. Returns false if the task was killed. */
+  async run({ listings = 2, afterListing, onBatch, tolerates = false }: Run = {}): Promise<boolean> {
+    const context = testContext(fileSourcePlugins[0]!, this.#config, { tolerates })
+    this.details = context.details
+    let [listed, batches] = [0, 0]
+    const pause = async (): Promise<void> => (++listed < listings ? afterListing?.(listed) : context.stop())
+    const clock = { ...context.clock, monotonicMs: () => listed * 60_000 }
+    for await (const { records, offsets, onCommitted } of fileSource.read({ ...context, pause, clock }, [...this.offsets.values()])) {
+      const kill = onBatch?.(++batches)
+      if (kill === 'before') return false
+      this.records.push(...records)
+      this.letters.push(...context.rejected.splice(0).map(({ error }) => error.message))
+      for (const entry of offsets) {
+        if (entry.offset === null) this.offsets.delete(entry.partition['file'])
+        else this.offsets.set(entry.partition['file'], entry)
+      }
+      if (kill === 'after') return false
+      await onCommitted?.()
+    }
+    return true
+  }
+}
+
+const numbers = (count: number, first = 0): string[] => Array.from({ length: count }, (_, index) => String(first + index))
+const lines = (values: readonly string[]): string => `${values.join('\n')}\n`
+
+describe.each(names)('over %s', (name) => {
+  test('a large file is continued from its position, and is moved after its last commit', async () => {
+    const connector = new Connector({ format: 'csv', 'key.field': 'id' }, servers[name])
+    const ids = numbers(5000)
+    connector.write('a.csv', lines(['id,text', ...ids.map((id) => `${id},${'é'.repeat(100)}`)]))
+    await connector.run({ onBatch: (count) => (count === 3 ? 'before' : undefined) })
+    expect(readdirSync(connector.directory)).toEqual(['a.csv'])
+    expect(connector.records.length).toBeGreaterThan(0)
+    await connector.run()
+    expect(connector.records.map(({ key }) => key)).toEqual(ids)
+    expect(connector.records[7]!.headers!.map(({ key, value }) => `${key}=${String(value)}`)).toEqual(['file.name=a.csv', 'file.line=9'])
+    expect([readdirSync(connector.directory), readdirSync(connector.path('processed'))]).toEqual([['processed'], ['a.csv']])
+    expect(connector.offsets.size).toBe(0)
+  })
+
+  test('a file that is replaced while it is read yields no row of the new file, and the loss is reported', async () => {
+    const connector = new Connector({}, servers[name])
+    connector.write('a', lines(numbers(5000)))
+    const replace = (): void => {
+      connector.write('.new', lines(numbers(6000, 10_000)))
+      renameSync(connector.path('.new'), connector.path('a'))
+    }
+    await expect(connector.run({ listings: 4, onBatch: (count) => (count === 1 ? replace() : undefined) })).rejects.toThrow('The file a was replaced after its first 2000 lines')
+    expect(connector.values).toEqual(numbers(2000))
+    await connector.run({ tolerates: true })
+    expect([connector.values.slice(2000), connector.letters.length]).toEqual([numbers(6000, 10_000), 1])
+  })
+})
+
+test.each(['move', 'delete', 'leave'])('with after.read=%s, a kill before or after any commit neither loses nor repeats a row', async (mode) => {
+  for (let batch = 1, hasFinished = false; !hasFinished; batch++) {
+    for (const point of ['before', 'after'] as const) {
+      const connector = new Connector({ 'after.read': mode })
+      connector.write('a', '0\nbad\n1\n')
+      connector.write('b', '[\n')
+      connector.write('c', '2\n3')
+      hasFinished = await connector.run({ tolerates: true, onBatch: (count) => (count === batch ? point : undefined) })
+      await connector.run({ tolerates: true })
+      expect(connector.values).toEqual(numbers(4))
+      expect(connector.letters).toEqual([expect.stringContaining('a: line 2 is not JSON'), expect.stringContaining('The file b cannot be read')])
+      const left = mode === 'leave' ? ['a', 'b', 'c'] : ['b']
+      expect([readdirSync(connector.directory).filter((file) => file !== 'processed'), [...connector.offsets.keys()]]).toEqual([left, left])
+      expect(connector.details).toMatchObject({ unreadableFiles: '"b"', waitingFiles: 0 })
+    }
+  }
+})
+
+test('a file is not read while it is being uploaded', async () => {
+  const connector = new Connector()
+  connector.write('a', '')
+  await connector.run({ listings: 6, afterListing: (count) => count > 2 && appendFileSync(connector.path('a'), String(count)) })
+  expect([connector.values, connector.details['waitingFiles']]).toEqual([[], 1])
+  await connector.run()
+  expect(connector.values).toEqual(['345'])
+})
+
+test('hidden, temporary and other names are left alone, and links are reported', async () => {
+  const connector = new Connector({ 'file.pattern': '.*json.*', 'after.read': 'delete' })
+  const others = ['.a.json', 'a.json.TMP', 'a.json.filepart', 'a.txt']
+  for (const name of [...others, 'b.json']) connector.write(name, JSON.stringify(name))
+  symlinkSync(connector.path('a.txt'), connector.path('link.json'))
+  await connector.run()
+  expect([connector.values, connector.details['skippedFiles']]).toEqual([['"b.json"'], '"link.json"'])
+  expect(readdirSync(connector.directory)).toEqual([...others, 'link.json'])
+})
+
+test('a file that the server refuses to delete is not read again', async () => {
+  const server = await startFileServer('ftp', ['cmds_denied=DELE'])
+  try {
+    const connector = new Connector({ 'after.read': 'delete' }, server)
+    connector.write('a', '1\n')
+    await connector.run({ listings: 4 })
+    await connector.run()
+    expect([connector.values, connector.details['cleanUpError']]).toEqual([['1'], expect.stringContaining('550')])
+  } finally {
+    await server.stop()
+  }
+})
+
+test('a move that fails is repeated, and never replaces an earlier file with the same name', async () => {
+  const connector = new Connector()
+  connector.write('processed', '')
+  connector.write('a.json', '1\n')
+  await connector.run()
+  expect(connector.details['cleanUpError']).toContain('a.json')
+  rmSync(connector.path('processed'))
+  await connector.run({ listings: 4, afterListing: (count) => count === 1 && connector.write('a.json', '1\n') })
+  expect([connector.values, connector.details['cleanUpError']]).toEqual([['1', '1'], null])
+  expect(readdirSync(connector.path('processed'))).toEqual([expect.stringMatching(/^a\.\d+\.json$/), 'a.json'])
+})
+
+test('a bad row stops the task with its file and line, and the corrected file is continued at that row', async () => {
+  const connector = new Connector({ 'key.field': 'id' })
+  connector.write('a', '{"id":1}\n{"di":2}\n')
+  await expect(connector.run()).rejects.toThrow('a: line 2: it has no field "id"')
+  connector.write('a', '{"id":1}\n{"id":2}\n{"id":3}\n')
+  await connector.run()
+  expect(connector.values).toEqual(['{"id":1}', '{"id":2}', '{"id":3}'])
+})
+
+test('a file that is left is continued if lines are added, and is read from its start if it is rewritten', async () => {
+  const connector = new Connector({ 'after.read': 'leave' })
+  for (const content of ['1\n2', '1\n2\n3\n', '1\n2\n3\n4', '1\n2\n3\n45', '6\n']) {
+    connector.write('a', content)
+    await connector.run()
+    utimesSync(connector.path('a'), 1000, 1000)
+    await connector.run()
+  }
+  expect(connector.values.join(' ')).toBe('1 2 3 4 1 2 3 45 6')
+})
+
+test('a file that disappears before its end stops the task until it is back', async () => {
+  const connector = new Connector()
+  connector.write('a', lines(numbers(3000)))
+  const hide = (): void => renameSync(connector.path('a'), connector.path('.a'))
+  await expect(connector.run({ listings: 4, onBatch: (count) => (count === 1 ? hide() : undefined) })).rejects.toThrow('The file a disappeared')
+  connector.write('a', readFileSync(connector.path('.a'), 'utf8'))
+  await connector.run()
+  expect(connector.values).toEqual(numbers(3000))
+})
+
+test('the position of a file that was left is kept through a short absence, and is then forgotten', async () => {
+  const connector = new Connector({ 'after.read': 'leave' })
+  connector.write('a', '1\n')
+  await connector.run()
+  rmSync(connector.path('a'))
+  await connector.run({ listings: 10 })
+  expect(connector.offsets.size).toBe(1)
+  await connector.run({ listings: 11 })
+  expect(connector.offsets.size).toBe(0)
+})
+
+test('many files are read oldest first, and leave no positions behind', async () => {
+  const connector = new Connector({ 'after.read': 'delete' })
+  const values = numbers(500 * Number(process.env['CONNECT_ROUNDS'] ?? 1))
+  for (const value of values) {
+    connector.write(value, value)
+    utimesSync(connector.path(value), 1000, 1000 + Number(value))
+  }
+  await connector.run()
+  expect([connector.values, connector.offsets.size, existsSync(connector.path('0'))]).toEqual([values, 0, false])
+})
