@@ -25,7 +25,7 @@ jars() {
 jars worker
 jars debezium
 
-readers=(cramjam fastavro kafka-connect-py pyarrow)
+readers=(backports.zstd cramjam fastavro kafka-connect-py pyarrow)
 if [ "$(cat "$folder/readers" 2>/dev/null)" != "${readers[*]}" ]; then
   python3 -m venv "$folder/venv"
   "$folder/venv/bin/pip" install --quiet --disable-pip-version-check "${readers[@]}"

@@ -24,7 +24,10 @@ test.each([
   ...['none', 'snappy', 'gzip', 'zstd', 'lz4', 'brotli', 'version-2', 'spark', 'delta', 'rare-types', 'empty'].map((name) => `${name}.parquet`)
 ])('reads the values that Python wrote to %s', async (name) => {
   // Whether a timestamp is printed with its zone is the converter's decision.
-  expect((await textsOf(name)).map((text) => text.replaceAll(/(T[\d:.]{8,})Z"/g, '$1"'))).toEqual(expectedOf(name))
+  const texts = (await textsOf(name)).map((text) => text.replaceAll(/(T[\d:.]{8,})Z"/g, '$1"'))
+  const expected = expectedOf(name)
+  for (const [at, text] of texts.entries()) expect(text).toBe(expected[at])
+  expect(texts).toHaveLength(expected.length)
 })
 
 test.each(['deflate.avro', 'snappy.parquet'])('continues %s after any row', async (name) => {

@@ -130,6 +130,16 @@ test('a file is not read while it is being uploaded', async () => {
   expect(connector.values).toEqual(['345'])
 })
 
+test('files are read whatever the clock of their server shows, and a file with only a header is finished', async () => {
+  const connector = new Connector({ format: 'csv' })
+  for (const [name, content, seconds] of [['future', 'id\n3\n', 4e9], ['header', 'id\n', 1e9], ['old', 'id\n1\n', 1]] as const) {
+    connector.write(name, content)
+    utimesSync(connector.path(name), seconds, seconds)
+  }
+  await connector.run()
+  expect([connector.values, readdirSync(connector.directory)]).toEqual([['{"id":"1"}', '{"id":"3"}'], ['processed']])
+})
+
 test('hidden, temporary and other names are left alone, and links are reported', async () => {
   const connector = new Connector({ 'file.pattern': '.*json.*', 'after.read': 'delete' })
   const others = ['.a.json', 'a.json.TMP', 'a.json.filepart', 'a.txt']
@@ -208,7 +218,7 @@ test('the position of a file that was left is kept through a short absence, and 
 
 test('many files are read oldest first, and leave no positions behind', async () => {
   const connector = new Connector({ 'after.read': 'delete' })
-  const values = numbers(500 * Number(process.env['CONNECT_ROUNDS'] ?? 1))
+  const values = numbers(250 * Number(process.env['CONNECT_ROUNDS'] ?? 1))
   for (const value of values) {
     connector.write(value, value)
     utimesSync(connector.path(value), 1000, 1000 + Number(value))

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs'
@@ -87,6 +88,12 @@ describe.each(transports)('%s', (name) => {
     expect(readdirSync(join(directory, 'done'))).toEqual([])
   })
 
+  test('writes an empty file', async () => {
+    const transport = await opened(servers[name])
+    await transport.write('empty', [])
+    expect(await transport.stat('empty')).toMatchObject({ size: 0 })
+  })
+
   test('rejects paths that leave the directory or contain a command', async () => {
     const transport = await opened(servers[name])
     for (const path of ['../a', '/a', 'a/../../b', '..\\a', 'a\r\nDELE b'])
@@ -157,6 +164,14 @@ test.each(['password', 'keyboard-interactive'])(
     expect(received).toEqual(['hunter2'])
   }
 )
+
+test('SFTP logs in with an encrypted private key, and reports a wrong passphrase', async () => {
+  const file = join(dirname(servers.sftp.directory), 'user')
+  execFileSync('ssh-keygen', ['-q', '-p', '-a', '1', '-P', '', '-N', 'open sesame', '-f', file])
+  const problemsOf = (passphrase: string) => validateTransport(contextOf(servers.sftp, { 'sftp.private.key': readFileSync(file, 'utf8'), 'sftp.private.key.passphrase': passphrase }))
+  expect(await problemsOf('open sesame')).toEqual([])
+  expect(await problemsOf('wrong')).toMatchObject([{ key: 'sftp.private.key' }])
+})
 
 test('FTP reports a wrong password without showing it', async () => {
   const problems = await validateTransport(contextOf(servers.ftp, { 'connection.password': 'hunter2' }))

@@ -15,7 +15,7 @@ def clock(value):
 
 
 def text(value):
-    if isinstance(value, dict): return '{' + ','.join(f'{json.dumps(k)}:{text(v)}' for k, v in value.items()) + '}'
+    if isinstance(value, dict): return '{' + ','.join(f'{text(k)}:{text(v)}' for k, v in value.items()) + '}'
     if isinstance(value, list): return '[' + ','.join(map(text, value)) + ']'
     if isinstance(value, Decimal): return format(value, 'f')
     if isinstance(value, bytes): value = base64.b64encode(value).decode()

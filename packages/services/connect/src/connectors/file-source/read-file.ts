@@ -65,6 +65,7 @@ export async function* readFile(
     await file.check()
     yield step([], 'done')
   } catch (error) {
+    if (context.stopping.aborted) return
     // A file that changes or disappears during a transfer can cause any error.
     if (error instanceof FileChanged || !isSameVersion(await transport.stat(name).catch(() => entry), entry)) return
     if (!(error instanceof UnreadableFile)) throw error

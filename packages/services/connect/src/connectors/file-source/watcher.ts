@@ -39,7 +39,7 @@ export class Watcher {
       this.#listed = new Map(files.map((file) => [file.name, file]))
       const wanted = files.filter(({ name }) => isWanted(name))
       this.#cleanUpError = null
-      yield* this.#forgetMissing()
+      yield* this.#forgetMissing(new Set(skipped))
       yield* this.#cleanUp(wanted)
       this.#report(wanted, skipped)
       // An upload often starts by creating an empty file.
@@ -116,13 +116,13 @@ export class Watcher {
     throw new Error(`${directory}/${numbered} exists.`)
   }
 
-  async *#forgetMissing(): AsyncGenerator<SourceBatch> {
+  async *#forgetMissing(skipped: ReadonlySet<string>): AsyncGenerator<SourceBatch> {
     const { context } = this.#reading
     const nowMs = context.clock.monotonicMs()
     const earlier = this.#missingSinceMs
     this.#missingSinceMs = new Map()
     for (const [name, { state, line }] of this.#progress) {
-      if (this.#listed.has(name)) continue
+      if (this.#listed.has(name) || skipped.has(name)) continue
       const sinceMs = earlier.get(name) ?? nowMs
       this.#missingSinceMs.set(name, sinceMs)
       if (state === 'reading') {

@@ -38,11 +38,11 @@ export class FtpTransport implements Transport {
   list(isWanted: (name: string) => boolean): Promise<Listing> {
     return this.#run('list the files', async (client) => {
       const listing: Listing = { files: [], skipped: [] }
-      for (const { name, size, isFile, isDirectory, modifiedAt } of await client.list()) {
+      for (const { name, size, isFile, isDirectory } of await client.list()) {
         if (isDirectory || !isWanted(name)) continue
-        // Only MLSD lists exact times. LIST has minutes at best, and changes its format when a file gets older.
+        // LIST has minutes at best, and the times of MLSD may differ in precision from those that `stat` returns.
         const time =
-          isFile && isSafeName(name) && (modifiedAt ?? (await client.lastMod(relative(name)).catch(ifUnavailable)))
+          isFile && isSafeName(name) && (await client.lastMod(relative(name)).catch(ifUnavailable))
         if (time) listing.files.push({ name, size, modifiedMs: time.getTime() })
         else listing.skipped.push(name)
       }
