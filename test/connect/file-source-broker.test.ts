@@ -15,14 +15,32 @@ afterAll(() => Promise.all([cluster.dispose(), server.stop()]))
 
 test('a broker reads CSV over SFTP, stops at a bad row, and continues there once dead letters are enabled', async () => {
   const connect = new ConnectClient(cluster)
-  const config = { ...server.config, 'connector.class': 'file-source', topic: 'orders', format: 'csv', 'key.field': 'id', 'csv.column.types': 'amount:decimal(2)', 'poll.interval.ms': '50' }
-  const unconfirmed = await connect.send('POST /connectors', { name: 'orders', config: { ...config, 'sftp.host.key.fingerprint': '' } })
-  expect([unconfirmed.status, unconfirmed.text]).toEqual([400, expect.stringContaining(server.config['sftp.host.key.fingerprint']!)])
+  const config = {
+    ...server.config,
+    'connector.class': 'file-source',
+    topic: 'orders',
+    format: 'csv',
+    'key.field': 'id',
+    'csv.column.types': 'amount:decimal(2)',
+    'poll.interval.ms': '50'
+  }
+  const unconfirmed = await connect.send('POST /connectors', {
+    name: 'orders',
+    config: { ...config, 'sftp.host.key.fingerprint': '' }
+  })
+  expect([unconfirmed.status, unconfirmed.text]).toEqual([
+    400,
+    expect.stringContaining(server.config['sftp.host.key.fingerprint']!)
+  ])
 
   writeFileSync(join(server.directory, 'may.csv'), '\ufeffid;amount\r\n01;1.234,50\r\n02;n/a\r\n03;2\r\n')
   await connect.create('orders', config)
   await connect.until('orders', (status) => JSON.stringify(status).includes('may.csv: line 3'))
-  await connect.ok('PUT /connectors/orders/config', { ...config, 'errors.tolerance': 'all', 'errors.deadletterqueue.topic.name': 'bad' })
+  await connect.ok('PUT /connectors/orders/config', {
+    ...config,
+    'errors.tolerance': 'all',
+    'errors.deadletterqueue.topic.name': 'bad'
+  })
   await until('the file is moved', () => !readdirSync(server.directory).includes('may.csv'), 60_000)
   expect(await connect.untilRecords('orders', 2)).toMatchObject([
     { key: '01', value: { id: '01', amount: 1234.5 } },

@@ -1,4 +1,15 @@
-import { appendFileSync, existsSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs'
+import {
+  appendFileSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync
+} from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { fileSourcePlugins } from '../../packages/services/connect/src/connectors/file-source/plugins.ts'
@@ -55,7 +66,9 @@ class Connector {
     let [listed, batches] = [0, 0]
     const pause = async (): Promise<void> => (++listed < listings ? afterListing?.(listed) : context.stop())
     const clock = { ...context.clock, monotonicMs: () => listed * 60_000 }
-    for await (const { records, offsets, onCommitted } of fileSource.read({ ...context, pause, clock }, [...this.offsets.values()])) {
+    for await (const { records, offsets, onCommitted } of fileSource.read({ ...context, pause, clock }, [
+      ...this.offsets.values()
+    ])) {
       const kill = onBatch?.(++batches)
       if (kill === 'before') return false
       this.records.push(...records)
@@ -71,7 +84,8 @@ class Connector {
   }
 }
 
-const numbers = (count: number, first = 0): string[] => Array.from({ length: count }, (_, index) => String(first + index))
+const numbers = (count: number, first = 0): string[] =>
+  Array.from({ length: count }, (_, index) => String(first + index))
 const lines = (values: readonly string[]): string => `${values.join('\n')}\n`
 
 describe.each(names)('over %s', (name) => {
@@ -84,8 +98,14 @@ describe.each(names)('over %s', (name) => {
     expect(connector.records.length).toBeGreaterThan(0)
     await connector.run()
     expect(connector.records.map(({ key }) => key)).toEqual(ids)
-    expect(connector.records[7]!.headers!.map(({ key, value }) => `${key}=${String(value)}`)).toEqual(['file.name=a.csv', 'file.line=9'])
-    expect([readdirSync(connector.directory), readdirSync(connector.path('processed'))]).toEqual([['processed'], ['a.csv']])
+    expect(connector.records[7]!.headers!.map(({ key, value }) => `${key}=${String(value)}`)).toEqual([
+      'file.name=a.csv',
+      'file.line=9'
+    ])
+    expect([readdirSync(connector.directory), readdirSync(connector.path('processed'))]).toEqual([
+      ['processed'],
+      ['a.csv']
+    ])
     expect(connector.offsets.size).toBe(0)
   })
 
@@ -96,35 +116,52 @@ describe.each(names)('over %s', (name) => {
       connector.write('.new', lines(numbers(6000, 10_000)))
       renameSync(connector.path('.new'), connector.path('a'))
     }
-    await expect(connector.run({ listings: 4, onBatch: (count) => (count === 1 ? replace() : undefined) })).rejects.toThrow('The file a was replaced after its first 2000 lines')
+    await expect(
+      connector.run({ listings: 4, onBatch: (count) => (count === 1 ? replace() : undefined) })
+    ).rejects.toThrow('The file a was replaced after its first 2000 lines')
     expect(connector.values).toEqual(numbers(2000))
     await connector.run({ tolerates: true })
     expect([connector.values.slice(2000), connector.letters.length]).toEqual([numbers(6000, 10_000), 1])
   })
 })
 
-test.each(['move', 'delete', 'leave'])('with after.read=%s, a kill before or after any commit neither loses nor repeats a row', async (mode) => {
-  for (let batch = 1, hasFinished = false; !hasFinished; batch++) {
-    for (const point of ['before', 'after'] as const) {
-      const connector = new Connector({ 'after.read': mode })
-      connector.write('a', '0\nbad\n1\n')
-      connector.write('b', '[\n')
-      connector.write('c', '2\n3')
-      hasFinished = await connector.run({ tolerates: true, onBatch: (count) => (count === batch ? point : undefined) })
-      await connector.run({ tolerates: true })
-      expect(connector.values).toEqual(numbers(4))
-      expect(connector.letters).toEqual([expect.stringContaining('a: line 2 is not JSON'), expect.stringContaining('The file b cannot be read')])
-      const left = mode === 'leave' ? ['a', 'b', 'c'] : ['b']
-      expect([readdirSync(connector.directory).filter((file) => file !== 'processed'), [...connector.offsets.keys()]]).toEqual([left, left])
-      expect(connector.details).toMatchObject({ unreadableFiles: '"b"', waitingFiles: 0 })
+test.each(['move', 'delete', 'leave'])(
+  'with after.read=%s, a kill before or after any commit neither loses nor repeats a row',
+  async (mode) => {
+    for (let batch = 1, hasFinished = false; !hasFinished; batch++) {
+      for (const point of ['before', 'after'] as const) {
+        const connector = new Connector({ 'after.read': mode })
+        connector.write('a', '0\nbad\n1\n')
+        connector.write('b', '[\n')
+        connector.write('c', '2\n3')
+        hasFinished = await connector.run({
+          tolerates: true,
+          onBatch: (count) => (count === batch ? point : undefined)
+        })
+        await connector.run({ tolerates: true })
+        expect(connector.values).toEqual(numbers(4))
+        expect(connector.letters).toEqual([
+          expect.stringContaining('a: line 2 is not JSON'),
+          expect.stringContaining('The file b cannot be read')
+        ])
+        const left = mode === 'leave' ? ['a', 'b', 'c'] : ['b']
+        expect([
+          readdirSync(connector.directory).filter((file) => file !== 'processed'),
+          [...connector.offsets.keys()]
+        ]).toEqual([left, left])
+        expect(connector.details).toMatchObject({ unreadableFiles: '"b"', waitingFiles: 0 })
+      }
     }
   }
-})
+)
 
 test('a file is not read while it is being uploaded', async () => {
   const connector = new Connector()
   connector.write('a', '')
-  await connector.run({ listings: 6, afterListing: (count) => count > 2 && appendFileSync(connector.path('a'), String(count)) })
+  await connector.run({
+    listings: 6,
+    afterListing: (count) => count > 2 && appendFileSync(connector.path('a'), String(count))
+  })
   expect([connector.values, connector.details['waitingFiles']]).toEqual([[], 1])
   await connector.run()
   expect(connector.values).toEqual(['345'])
@@ -132,7 +169,11 @@ test('a file is not read while it is being uploaded', async () => {
 
 test('files are read whatever the clock of their server shows, and a file with only a header is finished', async () => {
   const connector = new Connector({ format: 'csv' })
-  for (const [name, content, seconds] of [['future', 'id\n3\n', 4e9], ['header', 'id\n', 1e9], ['old', 'id\n1\n', 1]] as const) {
+  for (const [name, content, seconds] of [
+    ['future', 'id\n3\n', 4e9],
+    ['header', 'id\n', 1e9],
+    ['old', 'id\n1\n', 1]
+  ] as const) {
     connector.write(name, content)
     utimesSync(connector.path(name), seconds, seconds)
   }
@@ -199,7 +240,9 @@ test('a file that disappears before its end stops the task until it is back', as
   const connector = new Connector()
   connector.write('a', lines(numbers(3000)))
   const hide = (): void => renameSync(connector.path('a'), connector.path('.a'))
-  await expect(connector.run({ listings: 4, onBatch: (count) => (count === 1 ? hide() : undefined) })).rejects.toThrow('The file a disappeared')
+  await expect(connector.run({ listings: 4, onBatch: (count) => (count === 1 ? hide() : undefined) })).rejects.toThrow(
+    'The file a disappeared'
+  )
   connector.write('a', readFileSync(connector.path('.a'), 'utf8'))
   await connector.run()
   expect(connector.values).toEqual(numbers(3000))

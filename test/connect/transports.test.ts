@@ -168,7 +168,13 @@ test.each(['password', 'keyboard-interactive'])(
 test('SFTP logs in with an encrypted private key, and reports a wrong passphrase', async () => {
   const file = join(dirname(servers.sftp.directory), 'user')
   execFileSync('ssh-keygen', ['-q', '-p', '-a', '1', '-P', '', '-N', 'open sesame', '-f', file])
-  const problemsOf = (passphrase: string) => validateTransport(contextOf(servers.sftp, { 'sftp.private.key': readFileSync(file, 'utf8'), 'sftp.private.key.passphrase': passphrase }))
+  const problemsOf = (passphrase: string) =>
+    validateTransport(
+      contextOf(servers.sftp, {
+        'sftp.private.key': readFileSync(file, 'utf8'),
+        'sftp.private.key.passphrase': passphrase
+      })
+    )
   expect(await problemsOf('open sesame')).toEqual([])
   expect(await problemsOf('wrong')).toMatchObject([{ key: 'sftp.private.key' }])
 })

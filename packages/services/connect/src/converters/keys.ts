@@ -46,6 +46,8 @@ const decimalFormat: SubKey = {
 function subKeysOf(name: string, part: Part, plugin: Plugin): SubKey[] {
   const kind = converterKindOf(name)
   const isClass = name.toLowerCase() !== kind
+  // Without a schema, a consumer cannot decode a decimal in base64.
+  const decimals = isClass ? decimalFormat : { ...decimalFormat, default: 'NUMERIC' }
   const registryKeys: SubKey[] = [
     flag('ignore.default.for.nullables', !isClass, 'Whether a null stays null in a field that has a default value.'),
     flag('auto.register.schemas', true, 'Whether a source registers its schemas. Otherwise they must already exist.'),
@@ -72,7 +74,7 @@ function subKeysOf(name: string, part: Part, plugin: Plugin): SubKey[] {
     case 'json':
       return [
         flag('schemas.enable', isClass, 'Whether each record is an envelope with `schema` and `payload`.'),
-        decimalFormat,
+        decimals,
         flag('replace.null.with.default', isClass, 'Whether a null becomes the default value of its field.'),
         ...(plugin.type === 'sink' ? [content] : [])
       ]
@@ -101,7 +103,7 @@ function subKeysOf(name: string, part: Part, plugin: Plugin): SubKey[] {
     case 'json-schema':
       return [
         ...registryKeys,
-        decimalFormat,
+        decimals,
         flag(
           'object.additional.properties',
           isClass,

@@ -1,4 +1,6 @@
+import { once } from 'node:events'
 import { PassThrough, Readable } from 'node:stream'
+import { TLSSocket } from 'node:tls'
 import { asError } from '@gregor/base'
 import { Client, FTPError } from 'basic-ftp'
 import type { Config, Guard } from '../../kit/index.ts'
@@ -41,8 +43,7 @@ export class FtpTransport implements Transport {
       for (const { name, size, isFile, isDirectory } of await client.list()) {
         if (isDirectory || !isWanted(name)) continue
         // LIST has minutes at best, and the times of MLSD may differ in precision from those that `stat` returns.
-        const time =
-          isFile && isSafeName(name) && (await client.lastMod(relative(name)).catch(ifUnavailable))
+        const time = isFile && isSafeName(name) && (await client.lastMod(relative(name)).catch(ifUnavailable))
         if (time) listing.files.push({ name, size, modifiedMs: time.getTime() })
         else listing.skipped.push(name)
       }
@@ -82,7 +83,7 @@ export class FtpTransport implements Transport {
   write(path: string, chunks: Chunks): Promise<void> {
     return this.#run(`write ${path}`, async (client) => {
       await makeParents(client, path)
-      await client.uploadFrom(Readable.from(chunks, { highWaterMark: 1 }), relative(path))
+      await client.uploadFrom(Readable.from(afterHandshake(client, chunks), { highWaterMark: 1 }), relative(path))
     })
   }
 
@@ -145,4 +146,11 @@ export class FtpTransport implements Transport {
 /** If a directory cannot be created, the command that needs it reports the failure. */
 async function makeParents(client: Client, path: string): Promise<void> {
   for (const parent of parentsOf(path)) await client.sendIgnoringError(`MKD ${relative(parent)}`)
+}
+
+/** If a data connection is ended during its TLS handshake, as it would be for an empty file, the upload hangs. */
+async function* afterHandshake(client: Client, chunks: Chunks): AsyncGenerator<Uint8Array> {
+  const socket = client.ftp.dataSocket
+  if (socket instanceof TLSSocket && !socket.authorized) await once(socket, 'secureConnect')
+  yield* chunks
 }
