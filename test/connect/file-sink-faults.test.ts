@@ -22,7 +22,12 @@ let kafka: ClientContext
 let connect: ConnectClient
 
 beforeAll(async () => {
-  await Promise.all([startTestCluster().then((it) => (cluster = it)), startTestStore().then((it) => (store = it))])
+  // By default, a frozen broker is killed, and its connector would never wake up.
+  const settings = { 'stopped.process.kill.ms': '0' }
+  await Promise.all([
+    startTestCluster({ settings }).then((it) => (cluster = it)),
+    startTestStore().then((it) => (store = it))
+  ])
   kafka = clientContext(cluster)
   connect = new ConnectClient(cluster)
 })
