@@ -2,6 +2,7 @@
 # Installs what the connector tests and benchmark run against: PostgreSQL, MariaDB, OpenSSH's server and vsftpd from
 # Debian, Kafka Connect and Debezium from Maven into .tmp/connect, and Python readers for the files that connectors
 # write. The script needs JDK 17, and finishes quickly if everything is already installed.
+# The tests start their own servers on loopback. Outside a container, Debian also enables these four as system services.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
 folder=$root/.tmp/connect
