@@ -117,7 +117,8 @@ async function writeAndRead(bootstrap: string): Promise<string | undefined> {
 
 describe('the tarball', () => {
   test('is small and contains only the necessary files', () => {
-    expect(gregor.size).toBeLessThan(3 * megabyte)
+    // The connectors and their libraries account for 0.7 MB.
+    expect(gregor.size).toBeLessThan(3.7 * megabyte)
     expect(gregor.unpackedSize).toBeLessThan(12 * megabyte)
     const names = gregor.files.map(({ path }) => path)
     expect(names).toEqual(expect.arrayContaining(['LICENSE', 'README.md', 'package.json', 'dist/licenses.txt']))

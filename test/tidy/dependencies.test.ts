@@ -11,7 +11,7 @@ const groups = {
   shared: ['raft-ts', 'base', 'config', 'tls', 'protocol', 'schemas'],
   broker: ['rpc', 'log', 'metadata', 'controller', 'replication', 'tier', 'coordinator', 'share', 'kafka-api'],
   clients: ['client', 'link', 'admin'],
-  services: ['http', 'registry', 'rest', 'jobs', 'sql', 'console-api', 'console'],
+  services: ['http', 'registry', 'rest', 'jobs', 'sql', 'connect', 'console-api', 'console'],
   apps: ['cli', 'migrate', 'server'],
   testing: ['simulator', 'testing']
 }
