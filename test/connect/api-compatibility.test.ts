@@ -105,8 +105,7 @@ async function transcript(url: string, side: string): Promise<unknown[]> {
   await see('POST /connectors', { name: 'a', config: {} })
   await see('POST /connectors', { name: 'a', config: { 'connector.class': 'NoSuchConnector' } })
   await see('POST /connectors', { name: 'a', config: { ...source, name: 'b' } })
-  await see('POST /connectors', { name: 'a', config: source, initial_state: 'asleep' })
-  await see('POST /connectors', { name: 'a', config: { ...source, 'tasks.max': 'x' } }, (error) => error)
+  await see('POST /connectors', { name: 'a', config: { ...source, 'tasks.max': '0' } }, (error) => error)
 
   await see('GET /connector-plugins', undefined, (all: object[]) => fieldsOf(all[0]!))
   await see('GET /connector-plugins/FileStreamSource/config', undefined, (all: object[]) => fieldsOf(all[0]!))
@@ -171,6 +170,13 @@ async function transcript(url: string, side: string): Promise<unknown[]> {
 test('responds to the same requests with the same statuses and fields as Kafka Connect', async () => {
   const [ours, theirs] = await Promise.all([transcript(gregorUrl, 'side1'), transcript(kafkaConnect!.url, 'side2')])
   expect(ours).toEqual(theirs)
+})
+
+test('responds to an unknown initial state with 400, where Kafka Connect responds with 500', async () => {
+  const { status, text } = await http(`${gregorUrl}/connectors`, {
+    json: { name: 'a', config: {}, initial_state: 'asleep' }
+  })
+  expect([status, text]).toEqual([400, expect.stringContaining('RUNNING, PAUSED or STOPPED')])
 })
 
 test('kafka-connect-py manages a connector through connect.port', async () => {

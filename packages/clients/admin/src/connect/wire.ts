@@ -69,7 +69,7 @@ export interface KeyDefinition {
   readonly width: 'NONE'
   readonly display_name: string
   readonly dependents: readonly string[]
-  readonly order: number
+  readonly order_in_group: number
   /** Kafka Connect reports the allowed values only in a validation, which needs more permissions here. */
   readonly gregor: { readonly choices: readonly string[] }
 }

@@ -5,7 +5,7 @@ import { callChild } from './call-child.ts'
 import { resolveOn } from './child-settings.ts'
 import { offsetStoreOf } from './offsets/offset-store.ts'
 import { currentStatus, taskOf } from './reading.ts'
-import { type Connector, connectorOf } from './stored-connectors.ts'
+import { type Connector, connectorOf, findConnector } from './stored-connectors.ts'
 import { forgetTopics } from './topics.ts'
 
 const accepted: HttpResponse = { ...noContent, status: 202 }
@@ -52,7 +52,9 @@ export async function restartTask(request: HttpRequest): Promise<HttpResponse> {
 
 /** A running task records each topic only once, so it must start again to record the topics that it still uses. */
 export async function resetTopics(request: HttpRequest): Promise<HttpResponse> {
-  const connector = await connectorOf(request)
+  const connector = await findConnector(request, request.param('connector'))
+  // Kafka Connect also accepts this request for a connector that does not exist.
+  if (connector === undefined) return accepted
   await forgetTopics(request, connector)
   request.caller.changed({ operation: 'ResetTopics', resource: `job ${connector.name}` })
   await restartIfRunning(request, connector)

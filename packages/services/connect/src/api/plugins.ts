@@ -35,14 +35,16 @@ export async function validateConfig(request: HttpRequest): Promise<HttpResponse
   }
   const previous = await findConnector(request, given['name'] ?? '')
   const validated = await validate(request, given, { previous, connects: request.query.get('connect') !== 'false' })
-  return 'forwarded' in validated ? validated.forwarded : json(validationOf(plugin, given, validated.problems))
+  return 'forwarded' in validated
+    ? validated.forwarded
+    : json({ ...validationOf(plugin, given, validated.problems), name: given['connector.class'] })
 }
 
 function validationOf(
   plugin: Plugin,
   given: Readonly<Record<string, string>>,
   problems: readonly Problem[]
-): Validation {
+): Omit<Validation, 'name'> {
   const keys = keysOf(plugin, new Map(Object.entries(given)))
   const definitions = definitionsOf(keys)
   const shown = new Map(Object.entries(maskConfig(given).masked))
@@ -63,7 +65,7 @@ function validationOf(
     return { definition: definitions[index] ?? null, value }
   })
   const groups = [...new Set(keys.map(({ group }) => group))]
-  return { name: plugin.name, error_count: problems.filter(isError).length, groups, configs }
+  return { error_count: problems.filter(isError).length, groups, configs }
 }
 
 function definitionsOf(keys: readonly ConfigKey[]): KeyDefinition[] {
@@ -78,7 +80,7 @@ function definitionsOf(keys: readonly ConfigKey[]): KeyDefinition[] {
     width: 'NONE',
     display_name: key.name,
     dependents: [],
-    order: keys.filter(({ group }) => group === key.group).indexOf(key) + 1,
+    order_in_group: keys.filter(({ group }) => group === key.group).indexOf(key) + 1,
     gregor: { choices: key.choices ?? [] }
   }))
 }
