@@ -153,7 +153,7 @@ test.each(['password', 'keyboard-interactive'])(
             else if (login.method === 'password') refuse(login.password)
             else if (login.method === 'keyboard-interactive') login.prompt('Password:', (replies) => refuse(...replies))
           })
-      }) as unknown as Server
+      })
     )
     const more = { 'connection.port': port, 'connection.password': 'hunter2', 'sftp.private.key': '' }
     await validateTransport(contextOf(servers.sftp, { ...more, 'sftp.host.key.fingerprint': '' }))

@@ -50,7 +50,7 @@ function encodingOf(head: Buffer, configured: string): string {
     throw new UnreadableFile(
       `it is ${container.name}; ${container.isWorkbook ? 'save the sheet as "CSV UTF-8"' : 'decompress it'}`
     )
-  const binary = /^4f626a01/.test(hex) ? 'avro' : /^5041523115/.test(hex) ? 'parquet' : undefined
+  const binary = hex.startsWith('4f626a01') ? 'avro' : hex.startsWith('5041523115') ? 'parquet' : undefined
   if (binary !== undefined) throw new UnreadableFile(`it is not text; read it with format=${binary}`)
   const { encoding } = new TextDecoder(configured)
   const utf16 = unmarkedUtf16(head) ?? encoding

@@ -22,11 +22,12 @@ async function versionOf(file: string): Promise<FileVersion | undefined> {
 
 async function syncDirectory(directory: string): Promise<void> {
   const handle = await open(directory, 'r')
-  // Some network file systems cannot sync a directory.
-  await handle
-    .sync()
-    .catch(ignoring('EINVAL'))
-    .finally(() => handle.close())
+  try {
+    // Some network file systems cannot sync a directory.
+    await handle.sync().catch(ignoring('EINVAL'))
+  } finally {
+    await handle.close()
+  }
 }
 
 /** Links are resolved again for each operation, because other users can change the directory at any time. */

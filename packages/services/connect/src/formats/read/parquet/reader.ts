@@ -77,11 +77,13 @@ export const parquetReader = (bytesMax: number): FileReader =>
         const last = Math.min(end, line + GROUP_ROWS, ...columns.map(({ wholeRows }) => line + wholeRows))
         const rows: FileRow[] = []
         for (const column of columns) column.bytesRead = 0
-        decoding(`a row after row ${line}`, () => {
-          while (line < last && columns.reduce((sum, { bytesRead }) => sum + bytesRead, 0) < GROUP_BYTES) {
+        line = decoding(`a row after row ${start}`, () => {
+          let row = start
+          while (row < last && columns.reduce((sum, { bytesRead }) => sum + bytesRead, 0) < GROUP_BYTES) {
             const value = read()
-            if (++line > from.line) rows.push({ line, schema, value, next: { byte: 0, line } })
+            if (++row > from.line) rows.push({ line: row, schema, value, next: { byte: 0, line: row } })
           }
+          return row
         })
         for (const column of columns) column.rowStarts -= line - start
         if (rows.length > 0) yield rows
