@@ -11,6 +11,7 @@ const ROUND_MS = 1000
 /** A shorter outage of the share group, such as an election, does not count as a failure. */
 const OBSTACLE_MS = 5000
 
+export type WorkerContext = Pick<QueueSinkContext, 'config' | 'clock' | 'pause' | 'stopping' | 'report' | 'decode' | 'mask'>
 export type Queue = Pick<ShareConsumer, 'take' | 'acknowledge' | 'obstacle'>
 
 interface Held {
@@ -25,7 +26,7 @@ interface Held {
  * outage uses up no delivery attempts. The group withholds the next record with the same key until then.
  */
 export class Worker {
-  readonly #context: QueueSinkContext
+  readonly #context: WorkerContext
   readonly #queue: Queue
   readonly #sender: Sender
   readonly #held = new Map<Held, Promise<void>>()
@@ -36,7 +37,7 @@ export class Worker {
   #obstacleSinceMs: number | undefined
   #problem: string | null | undefined
 
-  constructor(context: QueueSinkContext, queue: Queue, sender: Sender) {
+  constructor(context: WorkerContext, queue: Queue, sender: Sender) {
     this.#context = context
     this.#queue = queue
     this.#sender = sender

@@ -1,0 +1,105 @@
+import { pause } from '@gregor/base'
+import type { Delivery, Outcome } from '@gregor/client'
+import { describe, expect, test } from '@jest/globals'
+import { ManualTime } from '../../../../../../test/support/manual-time.ts'
+import { webhookPlugins } from '../../../src/connectors/webhook/plugins.ts'
+import { resultOf, type WebhookResponse } from '../../../src/connectors/webhook/response.ts'
+import { Sender } from '../../../src/connectors/webhook/sender.ts'
+import { type Queue, Worker, type WorkerContext } from '../../../src/connectors/webhook/worker.ts'
+import { Config } from '../../../src/kit/index.ts'
+
+const lockMs = 15_000
+const responseOf = (status: number, retryAfter?: string): WebhookResponse => ({ status, retryAfter, text: '' })
+
+function start(count: number, respond: (offset: number) => WebhookResponse, renewal: Outcome = { status: 'done', lockMs }) {
+  const time = new ManualTime()
+  const state = { taken: 0, requests: 0, verdicts: [] as string[], details: {} }
+  const context: WorkerContext = {
+    mask: (text) => text,
+    config: new Config(new Map(), webhookPlugins[0]!.keys),
+    clock: time,
+    pause: (delayMs, until) => pause(time, delayMs, until),
+    stopping: new AbortController().signal,
+    report: (details) => void Object.assign(state.details, details),
+    decode: async (origin) => ({ topic: 'orders', keySchema: null, key: null, valueSchema: null, value: String(origin.offset), origin })
+  }
+  const queue: Queue = {
+    obstacle: undefined,
+    take: async ({ recordsMax, waitMs }) => {
+      if (state.taken === count) await pause(time, waitMs)
+      return Array.from({ length: Math.min(recordsMax, count - state.taken) }, (): Delivery => {
+        const offset = state.taken++
+        return { topic: 'orders', partition: 0, offset, timestamp: 0, key: null, value: null, headers: [], deliveryCount: 1, lock: offset, lockMs }
+      })
+    },
+    acknowledge: async (_, verdict) => {
+      state.verdicts.push(verdict)
+      return renewal
+    }
+  }
+  const sender = new Sender(context, async ({ body }) => {
+    state.requests++
+    return respond(Number(body.toString()))
+  })
+  void new Worker(context, queue, sender).run()
+  const advance = async (seconds: number): Promise<void> => {
+    for (let second = 0; second <= seconds; second++) {
+      await new Promise((resolve) => setImmediate(resolve))
+      if (second < seconds) time.advance(1000)
+    }
+  }
+  return { state, advance, accepted: () => state.verdicts.filter((verdict) => verdict === 'accept').length }
+}
+
+describe('the webhook worker', () => {
+  test('only renews its locks during an outage, and delivers everything afterward', async () => {
+    let status = 503
+    const { state, advance, accepted } = start(600, () => responseOf(status))
+    await advance(20)
+    expect([state.taken, new Set(state.verdicts)]).toEqual([512, new Set(['renew'])])
+    expect(state.details).toEqual({ error: expect.stringContaining('status 503') })
+    status = 200
+    await advance(12)
+    expect([accepted(), state.details]).toEqual([600, { error: null }])
+  })
+
+  test('delivers other records while one keeps failing', async () => {
+    const { advance, accepted } = start(600, (offset) => responseOf(offset === 0 ? 500 : 200))
+    await advance(2)
+    expect(accepted()).toBe(599)
+  })
+
+  test('sends nothing until Retry-After has passed', async () => {
+    const { state, advance } = start(1, () => responseOf(429, '30'))
+    await advance(29)
+    expect([state.requests, state.details]).toEqual([1, { error: expect.stringContaining('status 429') }])
+    await advance(2)
+    expect(state.requests).toBe(2)
+  })
+
+  test('stops repeating a request whose lock is lost, because later records of its key may have been sent', async () => {
+    const { state, advance } = start(1, () => responseOf(503), { status: 'lost', why: 'expired' })
+    await advance(7)
+    const { requests } = state
+    await advance(30)
+    expect(state.requests).toBe(requests)
+  })
+})
+
+describe('resultOf', () => {
+  test.each([
+    ['delivered', [200, 202, 204]],
+    ['refused', [400, 413, 422]],
+    ['failed', [301, 307, 401, 403, 404, 405, 408, 409, 410, 415, 429, 500, 503]]
+  ])('returns %s for %j', (kind, statuses) => {
+    expect(statuses.map((status) => resultOf(responseOf(status), 0).kind)).toEqual(statuses.map(() => kind))
+  })
+
+  test.each([
+    ['Thu, 01 Jan 1970 00:01:00 GMT', 60_000],
+    ['soon', 0],
+    ['99999999', 3_600_000]
+  ])('reads Retry-After: %s', (header, retryAfterMs) => {
+    expect(resultOf(responseOf(503, header), 0)).toMatchObject({ retryAfterMs })
+  })
+})

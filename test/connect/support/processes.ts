@@ -1,0 +1,20 @@
+import { readFileSync } from 'node:fs'
+import { signalTask, taskProcesses } from '../../sql/support/continuous.ts'
+import type { TestCluster } from '../../support/cluster.ts'
+import { until } from '../../support/until.ts'
+
+/** Waits until a broker of the test's cluster runs the connector, and returns the id of that process. */
+export function connectorProcess(cluster: TestCluster, name: string, broker = 1): Promise<number> {
+  const runsConnector = (pid: number): boolean => {
+    try {
+      return readFileSync(`/proc/${pid}/environ`, 'utf8').includes(`GREGOR_CLIENT_ID=job-${name}\0`)
+    } catch {
+      return false
+    }
+  }
+  return until(`${name} has a process`, () => taskProcesses(cluster, broker, 'connector-process').find(runsConnector), 90_000)
+}
+
+export async function killConnector(cluster: TestCluster, name: string): Promise<void> {
+  signalTask(await connectorProcess(cluster, name), 'SIGKILL')
+}
