@@ -4,7 +4,8 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import kafkajs, { type Admin, type Kafka, type Message, type Producer } from 'kafkajs'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { kafkaClient, sendByPartition } from '../support/kafka.ts'
+import { http, urlOf } from '../support/http.ts'
+import { kafkaClient, sendByPartition, withAdmin } from '../support/kafka.ts'
 import { until } from '../support/until.ts'
 import { ConnectClient } from './support/connect.ts'
 import { killConnector } from './support/processes.ts'
@@ -36,15 +37,33 @@ afterAll(async () => {
 })
 
 const createSource = (name: string, config: Record<string, string> = {}) =>
-  connect.create(name, { 'connector.class': 'FileStreamSource', file: name, topic: name, 'value.converter': 'string', ...config })
+  connect.create(name, {
+    'connector.class': 'FileStreamSource',
+    file: name,
+    topic: name,
+    'value.converter': 'string',
+    ...config
+  })
 const createSink = (name: string, config: Record<string, string>) =>
-  connect.create(name, { 'connector.class': 'FileStreamSink', file: name, 'key.converter': 'string', 'value.converter': 'string', ...config })
+  connect.create(name, {
+    'connector.class': 'FileStreamSink',
+    file: name,
+    'key.converter': 'string',
+    'value.converter': 'string',
+    ...config
+  })
 const send = (topic: string, values: readonly string[], partition = 0) =>
   sendByPartition(producer, { topic, messages: values.map((value): Message => ({ value, partition })) })
-const linesOf = async (file: string) => (await readFile(join(root, file), 'utf8').catch(() => '')).split('\n').slice(0, -1)
+const linesOf = async (file: string) =>
+  (await readFile(join(root, file), 'utf8').catch(() => '')).split('\n').slice(0, -1)
 const untilLines = (file: string, count: number) =>
-  until(`${file} has ${count} lines`, () => linesOf(file).then((lines) => (lines.length >= count ? lines : undefined)), 60_000)
-const valuesOf = async (topic: string, count: number) => (await connect.untilRecords(topic, count)).map(({ value }) => value)
+  until(
+    `${file} has ${count} lines`,
+    () => linesOf(file).then((lines) => (lines.length >= count ? lines : undefined)),
+    60_000
+  )
+const valuesOf = async (topic: string, count: number) =>
+  (await connect.untilRecords(topic, count)).map(({ value }) => value)
 const traceOf = async (name: string) => (await connect.until(name, 'FAILED')).tasks[0]!.trace
 const untilLag = (name: string, lag: number) => connect.until(name, ({ gregor }) => gregor.lag === lag)
 
@@ -94,7 +113,9 @@ describe('a source task', () => {
     await connect.ok('PATCH /connectors/strict/config', { 'errors.tolerance': 'all' })
     expect(await valuesOf('strict', 2)).toEqual(['first', 'last'])
     await connect.until('strict', ({ gregor }) => gregor.details['skippedRecords'] === 1)
-    expect(cluster.output.filter(({ line }) => line.includes('skipped a record. Cannot process strict'))).toHaveLength(1)
+    expect(cluster.output.filter(({ line }) => line.includes('skipped a record. Cannot process strict'))).toHaveLength(
+      1
+    )
   })
 })
 
@@ -122,28 +143,51 @@ describe('a sink task', () => {
   test.concurrent('names the offset of a bad record, and writes it as a dead letter once errors are tolerated', async () => {
     await connect.createTopic('orders')
     await send('orders', ['1', '{oops', '3'])
-    await createSink('picky', { topics: 'orders', 'value.converter': 'org.apache.kafka.connect.json.JsonConverter', 'value.converter.schemas.enable': 'false' })
+    await createSink('picky', {
+      topics: 'orders',
+      'value.converter': 'org.apache.kafka.connect.json.JsonConverter',
+      'value.converter.schemas.enable': 'false'
+    })
     expect(await traceOf('picky')).toContain('Cannot process the record at offset 1 of topic orders, partition 0')
-    await connect.ok('PATCH /connectors/picky/config', { ...tolerant, 'errors.deadletterqueue.topic.name': 'orders-dead' })
+    await connect.ok('PATCH /connectors/picky/config', {
+      ...tolerant,
+      'errors.deadletterqueue.topic.name': 'orders-dead'
+    })
     expect(await untilLines('picky', 2)).toEqual(['1', '3'])
     const letters = await connect.read('orders-dead')
     expect(letters).toMatchObject([{ value: '{oops' }])
-    expect(JSON.stringify(letters[0]!.headers)).toMatch(/__connect.errors.topic.*orders.*__connect.errors.offset.*1.*picky.*VALUE_CONVERTER/)
+    expect(JSON.stringify(letters[0]!.headers)).toMatch(
+      /__connect.errors.topic.*orders.*__connect.errors.offset.*1.*picky.*VALUE_CONVERTER/
+    )
   })
 
   test.concurrent('does not pass a bad record whose dead letter cannot be written', async () => {
     await connect.createTopic('unlucky')
-    await admin.createTopics({ topics: [{ topic: 'tiny-dead', configEntries: [{ name: 'max.message.bytes', value: '200' }] }] })
+    await admin.createTopics({
+      topics: [{ topic: 'tiny-dead', configEntries: [{ name: 'max.message.bytes', value: '200' }] }]
+    })
     await send('unlucky', ['{oops', '2'])
-    await createSink('unlucky', { topics: 'unlucky', 'value.converter': 'json', ...tolerant, 'errors.deadletterqueue.topic.name': 'tiny-dead' })
-    expect(await traceOf('unlucky')).toMatch(/offset 0 of topic unlucky, partition 0 cannot be written.*max.message.bytes/)
+    await createSink('unlucky', {
+      topics: 'unlucky',
+      'value.converter': 'json',
+      ...tolerant,
+      'errors.deadletterqueue.topic.name': 'tiny-dead'
+    })
+    expect(await traceOf('unlucky')).toMatch(
+      /offset 0 of topic unlucky, partition 0 cannot be written.*max.message.bytes/
+    )
     expect([(await connect.status('unlucky')).gregor.lag, await linesOf('unlucky')]).toEqual([2, []])
     await connect.ok('DELETE /connectors/unlucky')
   })
 
   test.concurrent('retries a target that is down without dead letters, and stops when retention has passed it', async () => {
     await Promise.all([connect.createTopic('events'), mkdir(join(root, 'target'))])
-    await createSink('patient', { topics: 'events', file: 'target/out', ...tolerant, 'errors.deadletterqueue.topic.name': 'events-dead' })
+    await createSink('patient', {
+      topics: 'events',
+      file: 'target/out',
+      ...tolerant,
+      'errors.deadletterqueue.topic.name': 'events-dead'
+    })
     await untilLag('patient', 0)
     await rm(join(root, 'target'), { recursive: true })
     await send('events', ['kept'])
@@ -154,20 +198,21 @@ describe('a sink task', () => {
 
     await connect.ok('PUT /connectors/patient/pause')
     await send('events', ['lost', 'lost', 'next'])
-    await admin.deleteTopicRecords({ topic: 'events', partitions: [{ partition: 0, offset: '3' }] })
+    expect((await http(`${urlOf(cluster, 1)}/admin/v1/topics/events/trim`, { json: { before: 3 } })).status).toBe(200)
     await connect.ok('PUT /connectors/patient/resume')
     expect(await traceOf('patient')).toContain('Offsets 1 to 2 of topic events, partition 0 were deleted')
   })
 
   test.concurrent('reads a topic that was deleted and created again from its beginning', async () => {
     await connect.createTopic('again')
-    await send('again', ['old'])
+    // A shared kafkajs client would create the deleted topic when it refreshes its metadata.
+    await connect.write('again', 'old')
     await createSink('recreated', { topics: 'again' })
     await untilLines('recreated', 1)
     await untilLag('recreated', 0)
-    await admin.deleteTopics({ topics: ['again'] })
+    await withAdmin(kafka, (own) => own.deleteTopics({ topics: ['again'] }))
     await connect.createTopic('again')
-    await send('again', ['new 0', 'new 1', 'new 2'])
+    for (const value of ['new 0', 'new 1', 'new 2']) await connect.write('again', value)
     expect(await untilLines('recreated', 4)).toEqual(['old', 'new 0', 'new 1', 'new 2'])
   })
 })

@@ -29,7 +29,9 @@ async function listen(server: Server): Promise<number> {
 }
 
 /** `respond` returns a status and a body, or undefined to drop the connection. */
-async function startReceiver(respond: (body: string, headers: IncomingHttpHeaders) => [number, string?] | undefined): Promise<string> {
+async function startReceiver(
+  respond: (body: string, headers: IncomingHttpHeaders) => [number, string?] | undefined
+): Promise<string> {
   const server = createServer((request, response) => {
     buffer(request).then(
       (body) => {
@@ -65,7 +67,13 @@ describe('webhook-sink', () => {
   })
 
   const create = (name: string, url: string, config: Record<string, string> = {}) =>
-    connect.create(name, { 'connector.class': 'webhook-sink', topics: name, 'webhook.url': url, 'webhook.secret': secret, ...config })
+    connect.create(name, {
+      'connector.class': 'webhook-sink',
+      topics: name,
+      'webhook.url': url,
+      'webhook.secret': secret,
+      ...config
+    })
 
   test.concurrent('delivers every record in order for its key, despite kills and an outage', async () => {
     const [keys, perKey] = [100, 30 * rounds]
@@ -100,7 +108,8 @@ describe('webhook-sink', () => {
     }
     await until('all webhooks have arrived', () => ids.size === messages.length, 90_000)
     const inOrder = Array.from({ length: perKey }, (_, n) => n)
-    for (const numbers of arrived.values()) expect(numbers.filter((n, index) => n !== numbers[index - 1])).toEqual(inOrder)
+    for (const numbers of arrived.values())
+      expect(numbers.filter((n, index) => n !== numbers[index - 1])).toEqual(inOrder)
     expect(await connect.read('dlq.connect-faults')).toEqual([])
   })
 
@@ -120,7 +129,9 @@ describe('webhook-sink', () => {
     expect(JSON.stringify(failed)).not.toContain('top-secret')
     expected = 'Bearer top-secret'
     expect((await connect.until('shop.keys', 'RUNNING')).gregor.restarts).toBe(0)
-    expect(events).toEqual([['shop%2Ekeys-0-0', expect.objectContaining({ name: 'Zoë' }), '{"id":9007199254740993,"name":"Zoë"}']])
+    expect(events).toEqual([
+      ['shop%2Ekeys-0-0', expect.objectContaining({ name: 'Zoë' }), '{"id":9007199254740993,"name":"Zoë"}']
+    ])
     expect(await connect.read('dlq.connect-shop.keys')).toEqual([])
   })
 
@@ -135,12 +146,24 @@ describe('webhook-sink', () => {
     await connect.createTopic('picky')
     for (const value of ['bad', 'good']) await connect.write('picky', value, 'key')
     await create('picky', url, { 'errors.tolerance': 'none' })
-    expect((await connect.until('picky', 'FAILED')).tasks[0]!.trace).toMatch(/offset 0 of topic picky, partition 0: .*422/)
+    expect((await connect.until('picky', 'FAILED')).tasks[0]!.trace).toMatch(
+      /offset 0 of topic picky, partition 0: .*422/
+    )
     expect(accepted).toEqual([])
     await connect.ok('PATCH /connectors/picky/config', { 'errors.tolerance': 'all' })
-    expect(JSON.stringify(await connect.untilRecords('dlq.connect-picky', 1))).toContain('status 422 (no such customer)')
+    expect(JSON.stringify(await connect.untilRecords('dlq.connect-picky', 1))).toContain(
+      'status 422 (no such customer)'
+    )
     isPicky = false
-    await runOk('node', ['packages/apps/server/bin/gregor.cjs', 'queue', 'redrive', 'connect-picky', '--execute', '--bootstrap', cluster.bootstrap])
+    await runOk('node', [
+      'packages/apps/server/bin/gregor.cjs',
+      'queue',
+      'redrive',
+      'connect-picky',
+      '--execute',
+      '--bootstrap',
+      cluster.bootstrap
+    ])
     await until('the record arrives', () => accepted.length === 2)
     expect(accepted).toEqual(['good', 'bad'])
   })
@@ -159,12 +182,17 @@ describe("the webhook sink's HTTP client", () => {
       response.writeHead(307, { location: '/elsewhere' }).end()
     })
     const receiver = receiverAt(url)
-    expect([await receiver.post(request), await receiver.post(request)]).toMatchObject([{ status: 307 }, { status: 307 }])
+    expect([await receiver.post(request), await receiver.post(request)]).toMatchObject([
+      { status: 307 },
+      { status: 307 }
+    ])
     expect(seen).toEqual([expect.stringMatching(/ \/a\?b=c$/), seen[0]])
   })
 
   test('gives up on a silent receiver, and keeps the status of a response that never ends', async () => {
-    await expect(receiverAt(await serve(() => {}), { 'webhook.timeout.ms': '100' }).post(request)).rejects.toThrow('did not respond within 100 ms')
+    await expect(receiverAt(await serve(() => {}), { 'webhook.timeout.ms': '100' }).post(request)).rejects.toThrow(
+      'did not respond within 100 ms'
+    )
     const endless = await serve((_, response) => response.write('x'.repeat(100_000)))
     expect(await receiverAt(endless).post(request)).toMatchObject({ status: 200, text: 'x'.repeat(300) })
   })
@@ -174,8 +202,13 @@ describe("the webhook sink's HTTP client", () => {
     const pem = readFileSync(authority.issue('/CN=receiver', { hosts: 'DNS:localhost' }).file)
     const trust = { 'webhook.ssl.ca': readFileSync(authority.file, 'utf8') }
     rmSync(authority.folder, { recursive: true })
-    const port = await listen(createSecureServer({ key: pem, cert: pem }, ({ headers }, response) => response.end(headers.host)))
-    expect(await receiverAt(`https://localhost:${port}`, trust).post(request)).toMatchObject({ status: 200, text: `localhost:${port}` })
+    const port = await listen(
+      createSecureServer({ key: pem, cert: pem }, ({ headers }, response) => response.end(headers.host))
+    )
+    expect(await receiverAt(`https://localhost:${port}`, trust).post(request)).toMatchObject({
+      status: 200,
+      text: `localhost:${port}`
+    })
     await expect(receiverAt(`https://127.0.0.1:${port}`, trust).post(request)).rejects.toThrow('altnames')
     await expect(receiverAt(`https://localhost:${port}`).post(request)).rejects.toThrow('certificate')
   })

@@ -12,7 +12,11 @@ export function connectorProcess(cluster: TestCluster, name: string, broker = 1)
       return false
     }
   }
-  return until(`${name} has a process`, () => taskProcesses(cluster, broker, 'connector-process').find(runsConnector), 90_000)
+  return until(
+    `${name} has a process`,
+    () => taskProcesses(cluster, broker, 'connector-process').find(runsConnector),
+    90_000
+  )
 }
 
 export async function killConnector(cluster: TestCluster, name: string): Promise<void> {

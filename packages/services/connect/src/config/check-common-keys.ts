@@ -73,6 +73,6 @@ function checkDeadLetters(plugin: Plugin, config: Config): Problem[] {
   const isTolerant = config.optional('errors.tolerance') === 'all'
   if (isTolerant === (topic !== '')) return []
   return isTolerant
-    ? problemAt(key, `Gregor never drops a record, so errors.tolerance=all needs ${key}.`)
+    ? [{ key, message: `Without ${key}, bad records are skipped, and are only counted and logged.`, isWarning: true }]
     : [{ key, message: `${key} has no effect unless errors.tolerance is all.`, isWarning: true }]
 }

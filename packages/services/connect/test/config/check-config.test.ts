@@ -31,7 +31,6 @@ test.each<[string, Record<string, string>, string]>([
   ['auto.create', { 'auto.create': 'yes' }, 'either true or false'],
   ['connection.url', { 'connection.url': ' ' }, 'Missing required configuration "connection.url"'],
   ['errors.tolerance', { 'errors.tolerance': 'some' }, 'Gregor supports none, all'],
-  ['errors.deadletterqueue.topic.name', { 'errors.tolerance': 'all' }, 'never drops a record'],
   ['topics', { ...deadLetters, topics: 'orders, orders.dead' }, 'would read its own dead letters'],
   ['topics.regex', { ...deadLetters, topics: '', 'topics.regex': 'orders.*' }, 'would read its own dead letters'],
   ['topics.regex', { topics: '', 'topics.regex': 'orders(' }, 'not a valid RE2 expression']

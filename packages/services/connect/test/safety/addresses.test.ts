@@ -16,8 +16,19 @@ const names: Readonly<Record<string, readonly string[]>> = {
   '0177.0.0.1': ['127.0.0.1']
 }
 
-function check(host: string, settings: Partial<SafetySettings> = {}, port = 5432, lookups: string[] = []): Promise<string> {
-  const defaults = { allowedHosts: [], isLoopbackOnly: false, clusterAddresses: [], fileRoots: [], closedDirectories: [] }
+function check(
+  host: string,
+  settings: Partial<SafetySettings> = {},
+  port = 5432,
+  lookups: string[] = []
+): Promise<string> {
+  const defaults = {
+    allowedHosts: [],
+    isLoopbackOnly: false,
+    clusterAddresses: [],
+    fileRoots: [],
+    closedDirectories: []
+  }
   const resolve = async (name: string) => {
     lookups.push(name)
     return names[name] ?? Promise.reject(new Error('unknown name'))
@@ -34,13 +45,37 @@ describe('allowedAddress', () => {
     expect(await check('[2001:DB8:0::1]')).toBe('2001:db8::1')
   })
 
-  const loopback = ['127.0.0.1', '127.9.9.9', '0.0.0.0', '::', '[::1]', '0:0:0:0:0:0:0:1', '::ffff:127.0.0.1', '::ffff:7f00:1', '::127.0.0.1', '64:ff9b::7f00:1', '2130706433', '0x7f.1', '0177.0.0.1', 'localhost', 'inward.example.com']
+  const loopback = [
+    '127.0.0.1',
+    '127.9.9.9',
+    '0.0.0.0',
+    '::',
+    '[::1]',
+    '0:0:0:0:0:0:0:1',
+    '::ffff:127.0.0.1',
+    '::ffff:7f00:1',
+    '::127.0.0.1',
+    '64:ff9b::7f00:1',
+    '2130706433',
+    '0x7f.1',
+    '0177.0.0.1',
+    'localhost',
+    'inward.example.com'
+  ]
   test.each(loopback)('allows %s only while the broker listens only on loopback', async (host) => {
     await expect(check(host)).rejects.toThrow('is a loopback address')
     await expect(check(host, { isLoopbackOnly: true })).resolves.toBeDefined()
   })
 
-  const linkLocal = ['169.254.169.254', '::ffff:169.254.169.254', '64:ff9b::a9fe:a9fe', 'fe80::1%eth0', 'fd00:ec2::254', '100.100.100.200', 'sneaky.example.com']
+  const linkLocal = [
+    '169.254.169.254',
+    '::ffff:169.254.169.254',
+    '64:ff9b::a9fe:a9fe',
+    'fe80::1%eth0',
+    'fd00:ec2::254',
+    '100.100.100.200',
+    'sneaky.example.com'
+  ]
   test.each(linkLocal)('rejects %s even if a wide network or its name is listed', async (host) => {
     for (const allowedHosts of [[], ['0.0.0.0/0', '::/0', '*.example.com', 'sneaky.example.com']])
       await expect(check(host, { allowedHosts, isLoopbackOnly: true })).rejects.toThrow('link-local or cloud metadata')

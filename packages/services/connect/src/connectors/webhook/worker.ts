@@ -11,7 +11,10 @@ const ROUND_MS = 1000
 /** A shorter outage of the share group, such as an election, does not count as a failure. */
 const OBSTACLE_MS = 5000
 
-export type WorkerContext = Pick<QueueSinkContext, 'config' | 'clock' | 'pause' | 'stopping' | 'report' | 'decode' | 'mask'>
+export type WorkerContext = Pick<
+  QueueSinkContext,
+  'config' | 'clock' | 'pause' | 'stopping' | 'report' | 'decode' | 'mask'
+>
 export type Queue = Pick<ShareConsumer, 'take' | 'acknowledge' | 'obstacle'>
 
 interface Held {

@@ -28,7 +28,7 @@ export async function runSource(source: Source, parts: TaskParts): Promise<void>
     usedTopics: new Set(stored.topics),
     onCommitted: (committed) => {
       callbacks = callbacks.then(async () => {
-        for (const callback of committed) await callback()
+        for (const notify of committed) await notify()
       })
       callbacks.catch(fail)
     }

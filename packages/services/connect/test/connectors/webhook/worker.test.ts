@@ -11,7 +11,11 @@ import { Config } from '../../../src/kit/index.ts'
 const lockMs = 15_000
 const responseOf = (status: number, retryAfter?: string): WebhookResponse => ({ status, retryAfter, text: '' })
 
-function start(count: number, respond: (offset: number) => WebhookResponse, renewal: Outcome = { status: 'done', lockMs }) {
+function start(
+  count: number,
+  respond: (offset: number) => WebhookResponse,
+  renewal: Outcome = { status: 'done', lockMs }
+) {
   const time = new ManualTime()
   const state = { taken: 0, requests: 0, verdicts: [] as string[], details: {} }
   const context: WorkerContext = {
@@ -21,7 +25,14 @@ function start(count: number, respond: (offset: number) => WebhookResponse, rene
     pause: (delayMs, until) => pause(time, delayMs, until),
     stopping: new AbortController().signal,
     report: (details) => void Object.assign(state.details, details),
-    decode: async (origin) => ({ topic: 'orders', keySchema: null, key: null, valueSchema: null, value: String(origin.offset), origin })
+    decode: async (origin) => ({
+      topic: 'orders',
+      keySchema: null,
+      key: null,
+      valueSchema: null,
+      value: String(origin.offset),
+      origin
+    })
   }
   const queue: Queue = {
     obstacle: undefined,
@@ -29,7 +40,18 @@ function start(count: number, respond: (offset: number) => WebhookResponse, rene
       if (state.taken === count) await pause(time, waitMs)
       return Array.from({ length: Math.min(recordsMax, count - state.taken) }, (): Delivery => {
         const offset = state.taken++
-        return { topic: 'orders', partition: 0, offset, timestamp: 0, key: null, value: null, headers: [], deliveryCount: 1, lock: offset, lockMs }
+        return {
+          topic: 'orders',
+          partition: 0,
+          offset,
+          timestamp: 0,
+          key: null,
+          value: null,
+          headers: [],
+          deliveryCount: 1,
+          lock: offset,
+          lockMs
+        }
       })
     },
     acknowledge: async (_, verdict) => {

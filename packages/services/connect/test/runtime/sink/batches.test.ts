@@ -3,14 +3,22 @@ import { rawBatches } from '../../../src/runtime/sink/batches.ts'
 
 const fetched = (partition: number, count: number, bytes: number) => {
   const value = Buffer.alloc(bytes)
-  const records = Array.from({ length: count }, (_, offset) => ({ offset, timestamp: 0, key: null, value, headers: [] }))
+  const records = Array.from({ length: count }, (_, offset) => ({
+    offset,
+    timestamp: 0,
+    key: null,
+    value,
+    headers: []
+  }))
   // A transaction marker follows the records.
   return { place: { topic: 'orders', partition }, records, nextOffset: count + 1 }
 }
 
 test('rawBatches limits records and bytes, and gives each batch the offsets after it', () => {
   const batches = [...rawBatches([fetched(0, 6000, 1), fetched(1, 3, 1 << 20)])]
-  expect(batches.map(({ origins, ends }) => [origins.length, ends.map(({ partition, offset }) => `${partition}@${offset}`)])).toEqual([
+  expect(
+    batches.map(({ origins, ends }) => [origins.length, ends.map(({ partition, offset }) => `${partition}@${offset}`)])
+  ).toEqual([
     [5000, ['0@5000']],
     [1002, ['0@6001', '1@2']],
     [1, ['1@4']]

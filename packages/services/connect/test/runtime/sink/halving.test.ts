@@ -26,7 +26,9 @@ describe('writeHalving', () => {
             if (batch.records.some(({ value }) => value)) throw new RecordError('bad')
             handled.push(...batch.records)
             for (const { partition, offset } of batch.ends) passed.set(partition, offset)
-            const skipped = records.slice(handled.length).filter(({ origin }) => origin.offset < (passed.get(origin.partition) ?? 0))
+            const skipped = records
+              .slice(handled.length)
+              .filter(({ origin }) => origin.offset < (passed.get(origin.partition) ?? 0))
             expect(skipped).toEqual([])
           },
           reject: async (record) => {
@@ -42,7 +44,10 @@ describe('writeHalving', () => {
   })
 
   test('rejects no record if the target fails', async () => {
-    const ports = { write: () => Promise.reject(new Error('disk full')), reject: () => Promise.reject(new Error('rejected')) }
+    const ports = {
+      write: () => Promise.reject(new Error('disk full')),
+      reject: () => Promise.reject(new Error('rejected'))
+    }
     await expect(writeHalving({ records: [recordAt(0, 0, false)], ends: [] }, ports)).rejects.toThrow('disk full')
   })
 })

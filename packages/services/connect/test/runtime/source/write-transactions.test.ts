@@ -63,6 +63,8 @@ describe('writeTransactions', () => {
     await queue.put(batchAt(1n))
     await advance(5)
     expect([await outcome, events.at(-1)]).toEqual(['fenced', 'abort'])
-    expect(await Promise.race([queue.put(batchAt(2n, QUEUED_BYTES_MAX)), settle().then(() => 'suspended')])).toBe('suspended')
+    expect(await Promise.race([queue.put(batchAt(2n, QUEUED_BYTES_MAX)), settle().then(() => 'suspended')])).toBe(
+      'suspended'
+    )
   })
 })

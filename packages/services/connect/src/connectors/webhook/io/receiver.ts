@@ -24,10 +24,10 @@ export class Receiver {
     this.#context = context
     this.#url = new URL(context.config.string('webhook.url'))
     this.#timeoutMs = context.config.number('webhook.timeout.ms')
-    this.#agent.createConnection = (_: ClientRequestArgs, done?: (error: Error | null, socket: Duplex) => void) => {
+    this.#agent.createConnection = (_: ClientRequestArgs, deliver?: (error: Error | null, socket: Duplex) => void) => {
       this.connect().then(
-        (socket) => done!(null, socket),
-        (error: Error) => done!(error, undefined as never)
+        (socket) => deliver!(null, socket),
+        (error: Error) => deliver!(error, undefined as never)
       )
       return undefined
     }
