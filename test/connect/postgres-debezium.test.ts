@@ -250,6 +250,7 @@ test("runs the config of Debezium's tutorial, and moves to Kafka Connect and bac
     expect(received.map(({ key }) => parse(key).payload.id)).toEqual(ids)
   } finally {
     writes.abort()
-    await Promise.all([stop(), writing.finally(() => writer.end())])
+    await Promise.allSettled([stop(), writing])
+    await writer.end()
   }
 }, 240_000)

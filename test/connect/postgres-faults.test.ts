@@ -54,6 +54,8 @@ async function write(stop: AbortSignal): Promise<void> {
   }
 }
 
+const childrenOf = (broker: number) => taskProcesses(cluster, broker, 'connector-process')
+
 function byId(changes: readonly (readonly [id: unknown, change: unknown])[]): Map<number, string> {
   const histories = new Map<number, string>()
   for (const [id, change] of changes) histories.set(Number(id), `${histories.get(Number(id)) ?? ''} ${String(change)}`)
@@ -82,10 +84,9 @@ test(
     }
     /** Returns the connector's broker, and directs later requests to another one. */
     const host = async () => {
-      const broker = (await api.until('shop', ({ gregor }) => taskProcesses(cluster, gregor.broker ?? 1).length > 0))
-        .gregor.broker!
+      const broker = (await api.until('shop', ({ gregor }) => childrenOf(gregor.broker ?? 1).length > 0)).gregor.broker!
       api = new ConnectClient(cluster, { broker: (broker % 3) + 1 })
-      return { broker, pids: taskProcesses(cluster, broker) }
+      return { broker, pids: childrenOf(broker) }
     }
     const faults = [
       async () => (await host()).pids.forEach((pid) => signalTask(pid, 'SIGKILL')),
@@ -122,7 +123,8 @@ test(
     }
     await postgres.query('INSERT INTO items VALUES (-1)')
     const { records, stop } = await followTopics(cluster.bootstrap, [topic])
-    await until('the last change arrives', () => records.get(topic)!.at(-1)?.key === '{"id":-1}', 90_000).finally(stop)
+    await until('the last change arrives', () => records.get(topic)!.at(-1)?.key === '{"id":-1}', 90_000)
+    await stop()
     const received = records.get(topic)!.flatMap(({ value }) => (value === null ? [] : (JSON.parse(value) as Envelope)))
     const history = await postgres.query('SELECT id, change FROM history ORDER BY n')
     expect(received).toHaveLength(history.length)

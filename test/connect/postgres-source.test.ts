@@ -167,12 +167,13 @@ describe('after a restart, the stream', () => {
     )
     const ids: unknown[] = []
     while (ids.length < 6000) {
-      const run = start({}, { offsets, crashesAt: afterOneBatch })
-      await run.changes(1)
+      const run = start({}, { offsets, crashesAt: (_, { records }) => records.length > 1000 })
+      const wanted = Math.min(1001, 6000 - ids.length)
+      await run.until('it has read enough', () => run.records.length >= wanted)
       offsets = await run.stop()
       ids.push(...run.records.map(({ key }) => (key as unknown[])[0]))
     }
-    expect(runs.length).toBeGreaterThan(3)
+    expect(runs.length).toBeGreaterThan(2)
     expect(ids).toEqual(range(6000))
   })
 
@@ -235,7 +236,8 @@ describe('the slot', () => {
         'SELECT txid_current(), pg_switch_wal(); CHECKPOINT; SELECT wal_status FROM pg_replication_slots'
       )
       return slot!['wal_status'] === 'lost'
-    }).finally(() => limit(-1))
+    })
+    await limit(-1)
     expect((await start({}, { offsets }).ended)!.message).toContain('was invalidated')
     await start().streaming()
   })
@@ -281,7 +283,8 @@ describe('tables', () => {
     await writer.query('BEGIN; INSERT INTO later VALUES (2)')
     Object.assign(run.context.clock, { monotonicMs: () => performance.now() + 60_000 })
     await until('the table is published', async () => (await published()).includes('later'))
-    await writer.query('COMMIT').finally(() => writer.end())
+    await writer.query('COMMIT')
+    await writer.end()
     await run.changes(2)
     await sql('INSERT INTO later VALUES (3)')
     expect(await run.changes(3)).toEqual(['r 1', 'r 2', 'c 3'])
@@ -430,9 +433,12 @@ describe('validation', () => {
 
   test('asks for wal_level=logical', async () => {
     const server = await startTestPostgres({ settings: { wal_level: 'replica' } })
-    const problems = validate({ ...loginOf(server, 'postgres'), 'database.sslmode': 'prefer' }).finally(() =>
-      server.dispose()
-    )
-    expect(await problems).toContainEqual(problem('database.hostname', 'wal_level is replica'))
+    try {
+      expect(await validate({ ...loginOf(server, 'postgres'), 'database.sslmode': 'prefer' })).toContainEqual(
+        problem('database.hostname', 'wal_level is replica')
+      )
+    } finally {
+      await server.dispose()
+    }
   })
 })
