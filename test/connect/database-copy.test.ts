@@ -50,7 +50,7 @@ beforeAll(async () => {
     'database.dbname': 'shop',
     'topic.prefix': 'db',
     'table.include.list': 'src\\..*',
-    ...(seed % 2 === 0 && { 'value.converter': 'org.apache.kafka.connect.json.JsonConverter' })
+    ...(seed % 2 === 1 && { 'key.converter': 'json', 'value.converter': 'json' })
   })
   for (const { engine, url } of [postgres, mariadb]) {
     const common = {

@@ -70,6 +70,8 @@ test(
     await api.create('shop', {
       'connector.class': 'postgres-source',
       ...loginOf(postgres, 'postgres'),
+      'key.converter': 'json',
+      'value.converter': 'json',
       'topic.prefix': 'shop',
       'table.include.list': 'public.items'
     })

@@ -48,7 +48,7 @@ test('every link in the docs points to an existing file and heading', () => {
 
 test('the docs index lists every page, either directly or through its directory', () => {
   const index = textOf('docs/README.md')
-  const directories = ['docs/reference/', 'docs/internals/adr/', 'docs/runbooks/']
+  const directories = ['docs/reference/', 'docs/internals/adr/', 'docs/runbooks/', 'docs/connectors/']
   const missing = pages.filter(
     (page) =>
       page.startsWith('docs/') &&

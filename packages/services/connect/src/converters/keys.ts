@@ -43,7 +43,9 @@ const decimalFormat: SubKey = {
   doc: 'Whether decimals are written as the base64 of their bytes or as numbers. Both forms can be read.'
 }
 
-function subKeysOf(name: string, part: Part, plugin: Plugin): SubKey[] {
+function subKeysOf(chosen: string | undefined, part: Part, plugin: Plugin): SubKey[] {
+  const name = chosen ?? defaultOf(plugin, part)
+  const hasSchemas = chosen === undefined && plugin.needsSchemas === true
   const kind = converterKindOf(name)
   const isClass = name.toLowerCase() !== kind
   // Without a schema, a consumer cannot decode a decimal in base64.
@@ -73,7 +75,11 @@ function subKeysOf(name: string, part: Part, plugin: Plugin): SubKey[] {
   switch (kind) {
     case 'json':
       return [
-        flag('schemas.enable', isClass, 'Whether each record is an envelope with `schema` and `payload`.'),
+        flag(
+          'schemas.enable',
+          isClass || hasSchemas,
+          'Whether each record is an envelope with `schema` and `payload`.'
+        ),
         decimals,
         flag('replace.null.with.default', isClass, 'Whether a null becomes the default value of its field.'),
         ...(plugin.type === 'sink' ? [content] : [])
@@ -127,7 +133,7 @@ export function converterKeys(plugin: Plugin, given: ReadonlyMap<string, string>
   const keys = parts.flatMap((part): SubKey[] => {
     const name = `${part}.converter`
     const doc = `The format of record ${part}s: ${shortNames.map((one) => `\`${one}\``).join(', ')}, or the class name of one of these converters.`
-    const subKeys = subKeysOf(given.get(name)?.trim() ?? defaultOf(plugin, part), part, plugin)
+    const subKeys = subKeysOf(given.get(name)?.trim(), part, plugin)
     return [
       { name, type: 'CLASS', default: defaultOf(plugin, part), doc },
       ...subKeys.map((key) => ({ ...key, name: `${name}.${key.name}` }))

@@ -10,6 +10,8 @@ interface PluginBase {
   readonly keys: readonly ConfigKey[]
   /** Keys that are not implemented but do not affect the data. They cause a warning. Other unknown keys are rejected. */
   readonly tuningKeys?: readonly (string | RegExp)[]
+  /** Set for a source whose values cannot be interpreted without their schemas, so that its default format has them. */
+  readonly needsSchemas?: true
   /** Set if the connector never runs more than one task. */
   readonly isSingleTask?: true
   /** Set for a `QueueSink`, whose offsets are those of a share group. */

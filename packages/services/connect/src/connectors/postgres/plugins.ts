@@ -8,6 +8,8 @@ const plugin = (name: string, doc: string, isDebezium: boolean): Plugin => ({
   type: 'source',
   keys: postgresKeys(isDebezium),
   tuningKeys: postgresTuningKeys,
+  // A timestamp is an integer, and only its schema has the unit.
+  needsSchemas: true,
   isSingleTask: true,
   leavesBehind: 'its replication slot',
   check: checkSettings,

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { checkConfig } from '../../../src/config/index.ts'
+import { checkConfig, configOf } from '../../../src/config/index.ts'
 
 const required = {
   name: 'shop',
@@ -31,4 +31,13 @@ test.each([
 
 test('only warns about a key that tunes Debezium', () => {
   expect(check({ 'max.batch.size': '100' })).toMatchObject([{ key: 'max.batch.size', isWarning: true }])
+})
+
+test.each([
+  [{}, true],
+  [{ 'value.converter': 'json' }, false],
+  [{ 'value.converter.schemas.enable': 'false' }, false]
+])('under the short name with %j, values have schemas: %s', (more, expected) => {
+  const { config } = configOf({ ...required, 'connector.class': 'postgres-source', ...more })
+  expect(config.boolean('value.converter.schemas.enable')).toBe(expected)
 })

@@ -31,6 +31,13 @@ export function untypedTemporal(text: string, column: Column, isEnvelope: boolea
     throw new RecordError('The number does not look like milliseconds since 1970. Send an ISO 8601 string or a schema.')
   }
   const isMicros = isEnvelope && (column.scale ?? FRACTION_DIGITS_MAX) > 3
+  // With the wrong unit, a time between 2001 and 2049 would land in January 1970, or far beyond the year 9999.
+  const [from, to] = isMicros ? [1e12, 2.5e12] : [1e15, 2.5e15]
+  if (kind === 'timestamp' && magnitude >= from && magnitude < to) {
+    throw new RecordError(
+      "The source column seems to have another precision than this column. Make them equal, or turn on the source's schemas."
+    )
+  }
   return temporalCell({ kind, nanos: isMicros ? MICRO : MILLI }, amount)
 }
 
@@ -63,7 +70,7 @@ function withoutZone(text: string): string {
   const [, date, time, fraction = '', hours, minutes = '00'] = ZONED.exec(text) ?? []
   const millis = Date.parse(`${date}T${time}${hours}:${minutes}`)
   // Date.parse turns February 30 into a day in March.
-  if (Number.isNaN(millis) || !new Date(`${date}T00:00Z`).toISOString().startsWith(date!)) {
+  if (Number.isNaN(millis) || !new Date(date!).toISOString().startsWith(date!)) {
     throw new RecordError('The column has no time zone, and the value cannot be converted to UTC.')
   }
   return new Date(millis).toISOString().slice(0, -'.000Z'.length) + fraction
