@@ -79,7 +79,7 @@ afterAll(async () => {
   await rm(directory, { recursive: true, force: true })
 })
 
-test('connect.port requires the same login and refuses cross-site requests', async () => {
+test('connect.port: requires the same login and refuses cross-site requests', async () => {
   const url = `http://127.0.0.1:${connectPort}/connectors`
   const user = 'alice:secret'
   const replies = await Promise.all([
@@ -154,7 +154,7 @@ test('the user who changes a connector becomes its owner, and the change is audi
   expect(cluster.output.some(({ line }) => line.includes('ReplaceJob') && line.includes('User:bob'))).toBe(true)
 })
 
-test('a restart reads the secret again, and no response or log shows a secret', async () => {
+test('connect.secrets.dir: a restart reads the secret again, and no response or log shows a secret', async () => {
   const alice = clientOf('alice')
   const file = join(directory, 'secrets', 'hook')
   await writeFile(file, 'token=file-token-old')

@@ -17,6 +17,7 @@ const elsewhere: Readonly<Record<string, string>> = {
   'link-lost-records.md': 'It needs a second cluster. test/links/runbooks.test.ts follows it.',
   'link-source-written.md': 'It needs a second cluster. test/links/runbooks.test.ts follows it.',
   'job-fails.md': 'It needs a job and users. test/sql/jobs.test.ts follows it.',
+  'slot-grows.md': 'It needs Postgres. test/connect/slot-runbook.test.ts follows it.',
   'targets-missing.md': 'It changes no broker. test/observability removes the targets of a cluster and adds them again.'
 }
 

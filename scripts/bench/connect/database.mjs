@@ -17,10 +17,10 @@ export async function openDatabase() {
       query(`CREATE TABLE ${table} (id bigserial PRIMARY KEY, customer integer, email text, amount numeric(12, 2),
         paid boolean, placed timestamp, note text)`),
     insert: (table, count) =>
-      query(`DO $$ BEGIN FOR first IN 1..${count} BY ${ROWS_PER_TRANSACTION} LOOP
+      query(`DO $$ BEGIN FOR lowest IN 1..${count} BY ${ROWS_PER_TRANSACTION} LOOP
         INSERT INTO ${table} (customer, email, amount, paid, placed, note)
           SELECT n % 1000, 'user' || n || '@example.com', n / 100.0, n % 2 = 0, now(), md5(n::text)
-          FROM generate_series(first, least(first + ${ROWS_PER_TRANSACTION - 1}, ${count})) AS n;
+          FROM generate_series(lowest, least(lowest + ${ROWS_PER_TRANSACTION - 1}, ${count})) AS n;
         COMMIT; END LOOP; END $$`),
     /** Both Gregor and Kafka Connect accept this config. The topic is TABLE.public.TABLE. */
     sourceConfig: (table, { hasSchemas }) => ({

@@ -59,8 +59,8 @@ export async function sinks({ database, records, node }) {
       records: records / 10,
       config: {
         'connector.class': 'webhook-sink',
-        url: `http://127.0.0.1:${receiver.address().port}/`,
-        secret: `whsec_${Buffer.alloc(32, 1).toString('base64')}`
+        'webhook.url': `http://127.0.0.1:${receiver.address().port}/`,
+        'webhook.secret': `whsec_${Buffer.alloc(32, 1).toString('base64')}`
       },
       countDone: () => received.size
     })

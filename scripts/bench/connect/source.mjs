@@ -35,7 +35,7 @@ export async function source({ database, records, node }) {
     await database.insert(table, records)
     const topic = await createTopic(cluster, { name, partitions: 1, replicas: 1 })
     const { pid, stop } = await engines[engine](cluster, table, database.sourceConfig(table, { hasSchemas }))
-    const hasReached = (count) => async () => (await committedEnd(context, name)) >= count
+    const hasReached = (count) => async () => (await committedEnd(context, name)) >= Math.round(count)
     const snapshot = await measure(pid, records, { isDone: hasReached(records) })
     await database.insert(table, records / 10)
     await measure(pid, records, { isDone: hasReached(1.1 * records) })

@@ -1,0 +1,36 @@
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { http, urlOf } from '../support/http.ts'
+import { until } from '../support/until.ts'
+import { ConnectClient } from './support/connect.ts'
+import { startTestPostgres, type TestPostgres } from './support/postgres.ts'
+import { loginOf } from './support/postgres-source.ts'
+
+const RETAINED_BYTES = 8_000_000
+
+let cluster: TestCluster
+let postgres: TestPostgres
+let source: Record<string, string>
+
+beforeAll(async () => {
+  ;[cluster, postgres] = await Promise.all([startTestCluster({ brokers: 1 }), startTestPostgres()])
+  source = { 'connector.class': 'postgres-source', ...loginOf(postgres, 'postgres'), 'topic.prefix': 'shop' }
+})
+afterAll(() => Promise.all([cluster.dispose(), postgres.dispose()]))
+
+test('slot-grows.md: a long transaction retains the log, and deleting the slot frees it', async () => {
+  const api = new ConnectClient(cluster)
+  await postgres.query('CREATE TABLE items (id int PRIMARY KEY); INSERT INTO items VALUES (0)')
+  await api.create('shop', source)
+  await api.until('shop', ({ gregor }) => gregor.details['phase'] === 'streaming')
+  const long = await postgres.connect('postgres')
+  await long.query('BEGIN; INSERT INTO items SELECT generate_series(1, 100000)')
+  await api.until('shop', ({ gregor }) => Number(gregor.details['slotRetainedBytes']) > RETAINED_BYTES)
+  await until('the metric shows the size', async () => {
+    const { text } = await http(`${urlOf(cluster)}/metrics`)
+    return Number(/^gregor_connector_slot_retained_bytes\{.*\} (\d+)$/m.exec(text)?.[1]) > RETAINED_BYTES
+  })
+  await long.end()
+  await api.ok('DELETE /connectors/shop?cleanup=true')
+  expect(await postgres.query('SELECT slot_name FROM pg_replication_slots')).toEqual([])
+})
