@@ -1,6 +1,7 @@
 export interface KafkaConnect {
   readonly pid: number
   readonly url: string
+  // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- Callers name the shape of the JSON.
   request<Body = unknown>(method: string, path: string, body?: unknown): Promise<{ status: number; body: Body }>
   dispose(): Promise<void>
 }

@@ -49,6 +49,6 @@ export async function openDatabase() {
       'connection.user': user,
       'connection.password': password
     },
-    close: () => client.end().then(server.dispose)
+    close: () => client.end().then(() => server.dispose())
   }
 }

@@ -21,7 +21,7 @@ const engines = {
     const settings = { 'group.id': name, ...Object.fromEntries(topics) }
     const worker = await startKafkaConnect(freePorts, `127.0.0.1:${cluster.ports[0]}`, { javaOptions, settings })
     await call(worker.url, 'POST', '/connectors', { name, config })
-    return { pid: worker.pid, stop: worker.dispose }
+    return { pid: worker.pid, stop: () => worker.dispose() }
   }
 }
 

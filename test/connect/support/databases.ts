@@ -2,9 +2,9 @@ import type { IssuedCertificate } from '../../support/certificates.ts'
 import { startMariaDb } from './mariadb.ts'
 import { startTestPostgres } from './postgres.ts'
 
-export type TextRows = (string | null)[][]
+type TextRows = (string | null)[][]
 
-export interface Session {
+interface Session {
   /** Runs one or more statements as a superuser, and returns the rows of the last one as text. */
   query(sql: string): Promise<TextRows>
   close(): Promise<void>

@@ -2,7 +2,7 @@ import pg from 'pg'
 import { type Postgres, type PostgresOptions, startPostgres } from '../../../scripts/tools/postgres.mjs'
 import { freePorts } from '../../support/ports.ts'
 
-export type TextRow = Record<string, string | null>
+type TextRow = Record<string, string | null>
 
 export interface TestPostgres extends Postgres {
   /** Opens a superuser's connection, which returns all values as text. The caller closes it. */

@@ -4,7 +4,7 @@ import type { TestCluster } from '../../support/cluster.ts'
 import { until } from '../../support/until.ts'
 
 /** Waits until a broker of the test's cluster runs the connector, and returns the id of that process. */
-export function connectorProcess(cluster: TestCluster, name: string, broker = 1): Promise<number> {
+function connectorProcess(cluster: TestCluster, name: string, broker = 1): Promise<number> {
   const runsConnector = (pid: number): boolean => {
     try {
       return readFileSync(`/proc/${pid}/environ`, 'utf8').includes(`GREGOR_CLIENT_ID=job-${name}\0`)

@@ -104,7 +104,7 @@ const errorKeys = (hasHeaders: boolean): ConfigKey[] => [
   }
 ]
 
-export const isClassName = ({ name }: Plugin): boolean => name.includes('.')
+const isClassName = ({ name }: Plugin): boolean => name.includes('.')
 
 /** Returns the keys that forms show before and after the connector's own keys. */
 export function commonKeys(plugin: Plugin): Record<'before' | 'after', readonly ConfigKey[]> {

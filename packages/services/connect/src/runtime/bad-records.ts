@@ -18,7 +18,7 @@ export interface BadRecord extends Omit<NewRecord, 'timestamp'> {
   readonly error: Error
 }
 
-export const placeText = (from: BadRecord['from']): string =>
+const placeText = (from: BadRecord['from']): string =>
   typeof from === 'string'
     ? from
     : `the record at offset ${from.offset} of topic ${from.topic}, partition ${from.partition}`

@@ -1,4 +1,4 @@
 export { brokerOfTransport, checkTransport, transportKeys } from './keys.ts'
 export { openTransport, validateTransport } from './open.ts'
-export { isSafeName, isSafePath } from './paths.ts'
+export { isSafePath } from './paths.ts'
 export * from './transport.ts'

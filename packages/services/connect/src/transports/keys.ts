@@ -2,7 +2,7 @@ import { addressText } from '@gregor/base'
 import type { Config, ConfigKey, Problem } from '../kit/index.ts'
 
 const defaultPorts = { sftp: 22, ftp: 21, ftps: 21, 'ftps-implicit': 990 }
-export type Protocol = keyof typeof defaultPorts
+type Protocol = keyof typeof defaultPorts
 const protocols = Object.keys(defaultPorts)
 const group = 'Directory'
 
@@ -111,7 +111,6 @@ export function checkTransport(config: Config): Problem[] {
   const directory = config.optional('directory') ?? '/'
   require(!/\p{Cc}/u.test(directory), 'directory', 'The directory must not contain control characters.')
   if (transport === 'local') {
-    require(directory.startsWith('/'), 'directory', 'A local directory must be an absolute path.')
     require(has('local.broker.id') !==
       config.boolean(
         'local.shared'

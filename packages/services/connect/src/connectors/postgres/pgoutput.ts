@@ -3,7 +3,7 @@
 /** A row's values as text. Undefined stands for a large (TOASTed) value that an update did not change. */
 export type Tuple = readonly (string | null | undefined)[]
 
-export interface RelationColumn {
+interface RelationColumn {
   readonly name: string
   readonly typeOid: number
   readonly typeModifier: number

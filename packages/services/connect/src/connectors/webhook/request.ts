@@ -2,7 +2,7 @@ import { createHmac } from 'node:crypto'
 import type { Config, KafkaOffset, SinkRecord } from '../../kit/index.ts'
 import { plainJson } from '../../values/index.ts'
 
-/** Many servers reject a request whose headers exceed 8 KiB, and would do so for ever. */
+/** Many servers reject a request whose headers exceed 8 KiB, and would do so forever. */
 const KEY_HEADER_CHARACTERS_MAX = 2048
 
 export interface WebhookRequest {
@@ -14,7 +14,7 @@ export interface WebhookRequest {
 const webhookId = ({ topic, partition, offset }: KafkaOffset): string =>
   `${topic.replaceAll('.', '%2E')}-${partition}-${offset}`
 
-/** Returns the parts of a record's request that are the same for every attempt. */
+/** Returns the parts of a record's request that are the same forevery attempt. */
 export function requestOf(record: SinkRecord): WebhookRequest {
   const { type, bytes: body } = contentOf(record.valueSchema, record.value)
   const headers: Record<string, string> = {

@@ -25,7 +25,7 @@ interface Held {
 }
 
 /**
- * Takes records from a share group and sends them. It keeps a record until the receiver has responded for good, so an
+ * Takes records from a share group and sends them. It keeps a record until the receiver has responded permanently, so an
  * outage uses up no delivery attempts. The group withholds the next record with the same key until then.
  */
 export class Worker {

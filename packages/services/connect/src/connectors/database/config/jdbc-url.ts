@@ -1,5 +1,5 @@
 export type Engine = 'postgres' | 'mysql'
-export type TlsMode = 'disable' | 'prefer' | 'require' | 'verify-ca' | 'verify-full'
+type TlsMode = 'disable' | 'prefer' | 'require' | 'verify-ca' | 'verify-full'
 
 export interface JdbcUrl {
   readonly engine: Engine
