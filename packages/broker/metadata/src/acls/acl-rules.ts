@@ -119,7 +119,9 @@ export class AclRules {
     // A sink's group has the name that Kafka Connect gives it, which is not reserved.
     const isOwnGroup =
       action.resourceType === AclResourceType.group && actor.jobResources?.includes(resourceName) === true
-    if (isOwnGroup && jobOperations.has(action.operation)) return { allowed: true, rule: 'reserved for jobs' }
+    // A sink that reads from a share group sets the configs of that group.
+    const isGranted = jobOperations.has(action.operation) || action.operation === AclOperation.alterConfigs
+    if (isOwnGroup && isGranted) return { allowed: true, rule: 'reserved for jobs' }
     let isCovered = false
     let allow: Rule | undefined
     for (const rules of this.#types.get(action.resourceType)?.covering(resourceName) ?? []) {
