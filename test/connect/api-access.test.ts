@@ -69,7 +69,8 @@ beforeAll(async () => {
   await clientOf('admin').write('orders', 'first')
   for (const user of ['alice', 'bob']) await setAcl('/acls', user, alter)
   await setAcl('/acls', 'viewer', { operation: 'Describe', resource: 'cluster' })
-  await setAcl('/acls', 'alice', { operation: 'Read', resource: 'topic', name: 'orders' })
+  for (const operation of ['Read', 'DescribeConfigs'])
+    await setAcl('/acls', 'alice', { operation, resource: 'topic', name: 'orders' })
   await setAcl('/acls', 'alice', { operation: 'All', resource: 'topic', name: 'dlq.', prefixed: true })
 })
 
