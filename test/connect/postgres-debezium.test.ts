@@ -78,8 +78,6 @@ const changes = [
 ]
 
 const deliberateDifferences = [
-  // Debezium writes other numbers for infinity in a snapshot than in a change. Gregor writes those of the change.
-  /^singles [23]\.value\.payload\.after\.(?:date_49|timestamp_50) /,
   // Debezium loses the value of a `name` column in a change.
   /\.payload\.after\.name_40 /,
   // Debezium writes null for an unchanged large `bytea` in Base64, which would overwrite the value in a sink.

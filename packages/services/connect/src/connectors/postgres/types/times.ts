@@ -8,9 +8,10 @@ const DAY_MS = 1000 * DAY_SECONDS
 /** The Gregorian calendar repeats after 400 years, which have this many days. */
 const CYCLE_DAYS = 146_097
 const MONTH_DAYS = 365.25 / 12
-/** The numbers that Debezium writes for infinite values in changes. */
-const infiniteDates: Readonly<Record<string, number>> = { infinity: -2_147_472_692, '-infinity': -2_147_472_691 }
-const infiniteTimestamps: Readonly<Record<string, bigint>> = {
+/** The numbers that Debezium writes for infinite values. */
+const infiniteDates: Readonly<Record<string, number>> = { infinity: 2_146_033_979, '-infinity': -2_147_472_691 }
+const infiniteMicros: Readonly<Record<string, bigint>> = { infinity: 2n ** 63n - 1n, '-infinity': -(2n ** 63n) }
+const infiniteMillis: Readonly<Record<string, bigint>> = {
   infinity: 9_223_372_036_825_200_000n,
   '-infinity': -9_223_372_036_832_400_000n
 }
@@ -57,7 +58,7 @@ export function timestampType(mode: string, precision: number): ColumnType {
   const unitUs = isMillis ? 1000 : 1
   const perDay = (1e6 * DAY_SECONDS) / unitUs
   const parse = (text: string): Value => {
-    if (text.endsWith('y')) return infiniteTimestamps[text]!
+    if (text.endsWith('y')) return (isMillis ? infiniteMillis : infiniteMicros)[text]!
     const [days, time] = [epochDays(text), Math.floor(microsOfDay(text, text.indexOf(' ') + 1) / unitUs)]
     if (Number.isSafeInteger((Math.abs(days) + 1) * perDay)) return days * perDay + time
     const exact = BigInt(days) * BigInt(perDay) + BigInt(time)
