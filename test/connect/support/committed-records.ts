@@ -11,16 +11,22 @@ export async function followTopics(bootstrap: string, topics: readonly string[])
   const records = new Map(topics.map((topic) => [topic, [] as RawRecord[]]))
   const kafka = new Kafka({ brokers: bootstrap.split(','), logLevel: logLevel.NOTHING })
   const consumer = kafka.consumer({ groupId: `follow-${topics[0]}`, maxWaitTimeInMs: 100 })
+  const lastOffsets = new Map<string, number>()
   await consumer.subscribe({ topics: [...topics], fromBeginning: true })
   await consumer.run({
     autoCommit: false,
     eachBatch: async ({ batch }) => {
-      for (const { key, value, headers = {} } of batch.messages)
+      const place = `${batch.topic} ${batch.partition}`
+      for (const { offset, key, value, headers = {} } of batch.messages) {
+        // After a change of leader, kafkajs joins its group again and starts from the beginning.
+        if (Number(offset) <= (lastOffsets.get(place) ?? -1)) continue
+        lastOffsets.set(place, Number(offset))
         records.get(batch.topic)!.push({
           key: key?.toString() ?? null,
           value: value?.toString() ?? null,
           headers: Object.fromEntries(Object.entries(headers).map(([name, bytes]) => [name, String(bytes)]))
         })
+      }
     }
   })
   return { records, stop: () => consumer.disconnect() }
