@@ -1,70 +1,33 @@
-import { once } from 'node:events'
 import { readFileSync, rmSync } from 'node:fs'
-import { createServer, type IncomingHttpHeaders, type RequestListener, type Server } from 'node:http'
+import { createServer, type RequestListener } from 'node:http'
 import { createServer as createSecureServer } from 'node:https'
-import type { AddressInfo } from 'node:net'
-import { buffer } from 'node:stream/consumers'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import kafkajs, { type Producer } from 'kafkajs'
 import { Webhook } from 'standardwebhooks'
 import { Receiver } from '../../packages/services/connect/src/connectors/webhook/io/receiver.ts'
 import { webhookPlugins } from '../../packages/services/connect/src/connectors/webhook/plugins.ts'
 import { CertificateAuthority } from '../support/certificates.ts'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { kafkaClient, sendByPartition } from '../support/kafka.ts'
+import { http, urlOf } from '../support/http.ts'
 import { runOk } from '../support/run.ts'
 import { until } from '../support/until.ts'
 import { ConnectClient } from './support/connect.ts'
 import { testContext } from './support/context.ts'
-import { killConnector } from './support/processes.ts'
+import { closeReceivers, listen, startReceiver } from './support/webhook-receiver.ts'
 
-const rounds = Number(process.env['CONNECT_ROUNDS'] ?? 1)
 const secret = `whsec_${Buffer.alloc(32, 'test').toString('base64')}`
-const servers: Server[] = []
 
-async function listen(server: Server): Promise<number> {
-  servers.push(server.listen(0, '127.0.0.1'))
-  await once(server, 'listening')
-  return (server.address() as AddressInfo).port
-}
-
-/** `respond` returns a status and a body, or undefined to drop the connection. */
-async function startReceiver(
-  respond: (body: string, headers: IncomingHttpHeaders) => [number, string?] | undefined
-): Promise<string> {
-  const server = createServer((request, response) => {
-    buffer(request).then(
-      (body) => {
-        const [status, text] = respond(body.toString(), request.headers) ?? []
-        if (status === undefined) request.socket.destroy()
-        else response.writeHead(status).end(text)
-      },
-      () => {}
-    )
-  })
-  return `http://127.0.0.1:${await listen(server)}/hook`
-}
-
-afterAll(() => {
-  for (const server of servers) server.close().closeAllConnections()
-})
+afterAll(closeReceivers)
 
 describe('webhook-sink', () => {
   let cluster: TestCluster
   let connect: ConnectClient
-  let producer: Producer
 
   beforeAll(async () => {
     cluster = await startTestCluster({ brokers: 1 })
     connect = new ConnectClient(cluster)
-    producer = kafkaClient(cluster.bootstrap).producer({ createPartitioner: kafkajs.Partitioners.DefaultPartitioner })
-    await producer.connect()
   })
 
-  afterAll(async () => {
-    await producer.disconnect()
-    await cluster.dispose()
-  })
+  afterAll(() => cluster.dispose())
 
   const create = (name: string, url: string, config: Record<string, string> = {}) =>
     connect.create(name, {
@@ -75,42 +38,28 @@ describe('webhook-sink', () => {
       ...config
     })
 
-  test.concurrent('delivers every record in order for its key, despite kills and an outage', async () => {
-    const [keys, perKey] = [100, 30 * rounds]
-    const arrived = new Map<string, number[]>()
-    const ids = new Set<unknown>()
-    let requests = 0
-    let isDown = false
-    const url = await startReceiver((body, headers) => {
-      if (isDown) return ++requests % 2 === 0 ? [503] : undefined
-      if (++requests % 97 === 0) return [500]
-      const key = headers['kafka-key'] as string
-      arrived.set(key, [...(arrived.get(key) ?? []), (JSON.parse(body) as { n: number }).n])
-      ids.add(headers['webhook-id'])
-      return [204]
+  test.concurrent('stops if records are deleted before they are delivered, and continues at the offset that it names', async () => {
+    const accepted: string[] = []
+    let isDown = true
+    const url = await startReceiver((body) => {
+      if (!isDown) accepted.push(body)
+      return [isDown ? 503 : 200]
     })
-    await connect.createTopic('faults', 3)
-    const messages = Array.from({ length: keys * perKey }, (_, index) => ({
-      key: `key-${index % keys}`,
-      partition: (index % keys) % 3,
-      value: `{"n":${Math.floor(index / keys)}}`
-    }))
-    await sendByPartition(producer, { topic: 'faults', messages })
-    await create('faults', url)
-    for (let round = 0; round < rounds; round++) {
-      await until('webhooks arrive', () => ids.size > round * 3000 + 100, 90_000)
-      await killConnector(cluster, 'faults')
-      await until('more webhooks arrive', () => ids.size > round * 3000 + 600, 90_000)
-      isDown = true
-      await connect.until('faults', ({ tasks }) => tasks[0]!.trace?.includes('is not delivered yet') === true)
-      await killConnector(cluster, 'faults')
-      isDown = false
-    }
-    await until('all webhooks have arrived', () => ids.size === messages.length, 90_000)
-    const inOrder = Array.from({ length: perKey }, (_, n) => n)
-    for (const numbers of arrived.values())
-      expect(numbers.filter((n, index) => n !== numbers[index - 1])).toEqual(inOrder)
-    expect(await connect.read('dlq.connect-faults')).toEqual([])
+    await connect.createTopic('short')
+    for (const value of ['held', 'lost', 'lost', 'kept']) await connect.write('short', value)
+    await create('short', url)
+    await connect.until('short', 'FAILED')
+    expect((await http(`${urlOf(cluster, 1)}/admin/v1/topics/short/trim`, { json: { before: 3 } })).status).toBe(200)
+    isDown = false
+    const { gregor } = await connect.until('short', (status) => status.gregor.restarts > 1)
+    expect(gregor.error).toMatch(/Offsets 1 to 2 were deleted.*The next offset is 3.*stop the connector/)
+    expect(accepted).toEqual(['held'])
+    await connect.ok('PUT /connectors/short/stop')
+    const partition = { kafka_topic: 'short', kafka_partition: 0 }
+    await connect.ok('PATCH /connectors/short/offsets', { offsets: [{ partition, offset: { kafka_offset: 3 } }] })
+    await connect.ok('PUT /connectors/short/resume')
+    await until('the remaining record arrives', () => accepted.length === 2)
+    expect(accepted).toEqual(['held', 'kept'])
   })
 
   test.concurrent('shows a wrong API key as a failure without the key, and then delivers the signed record', async () => {

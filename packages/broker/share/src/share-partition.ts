@@ -6,7 +6,7 @@ import { type Acknowledgement, AcknowledgeType, type Refusal } from './core/ackn
 import { admitRead, deliver, type Delivered, fetchOffsetOf, windowStallOf } from './core/deliver.ts'
 import type { Delivery } from './core/delivery.ts'
 import { type Now, nowOf } from './core/now.ts'
-import { type GroupRules, readsCommitted, savesDeliveries } from './core/rules.ts'
+import { type GroupRules, readsCommitted, savesDeliveries, skipsDeleted } from './core/rules.ts'
 import { notHeld, ShareState } from './core/share-state.ts'
 import { DeadLetterWriter } from './dead-letters/dead-letter-writer.ts'
 import type { QueueMeters } from './metrics/queue-meters.ts'
@@ -49,6 +49,11 @@ const IDLE_MS = 300_000
 const READ_BYTES = { min: 64 * 1024, max: 1024 * 1024 }
 
 const notLeader = (errorMessage: string): Refusal => ({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, errorMessage })
+
+const deleted = (offset: number, logStartOffset: number): Refusal => ({
+  errorCode: ErrorCode.OFFSET_OUT_OF_RANGE,
+  errorMessage: `Offsets ${offset} to ${logStartOffset - 1} were deleted before all of them were processed. The next offset is ${logStartOffset}`
+})
 
 const stillLoading: Refusal = {
   errorCode: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
@@ -168,7 +173,7 @@ export class SharePartition implements LogWatcher {
     const { state } = this
     if (state === undefined || this.closed !== undefined) return
     state.rules = this.#options.rules()
-    const { logStartOffset } = this.log
+    const logStartOffset = Math.min(this.log.logStartOffset, skipsDeleted(state.rules) ? Infinity : state.startOffset)
     state.setRetention(this.log.retentionMs)
     if (state.idleMs(now) > 0 && logStartOffset <= state.logStartOffset) return
     const records = state.advance(now, logStartOffset)
@@ -203,7 +208,12 @@ export class SharePartition implements LogWatcher {
     this.meters.readTimeMs.observe(now.monotonicMs - beganMs)
     if (this.closed !== undefined) return ok(false)
     this.advance(now)
-    if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) return ok(fetchOffset < this.log.logStartOffset)
+    if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
+      const isDeleted = fetchOffset < this.log.logStartOffset
+      return isDeleted && !skipsDeleted(state.rules)
+        ? err(deleted(fetchOffset, this.log.logStartOffset))
+        : ok(isDeleted)
+    }
     if (errorCode !== ErrorCode.NONE) return err({ errorCode, errorMessage: errorInfo(errorCode).message })
     if (!taking.isWanted() || records.length === 0 || (records.length > taking.maxBytes && !taking.isFirst))
       return ok(false)

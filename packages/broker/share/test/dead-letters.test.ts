@@ -267,6 +267,25 @@ test('a new leader counts the records that were deleted while no leader had the 
   expect(leader.metric('gregor_share_given_up_records_total workers jobs deleted')).toBe(2)
 })
 
+test('share.skip.deleted.records: if false, fetches fail at an unfinished record that was deleted, also on a new leader', async () => {
+  const leader = new Leader({ configs: { 'share.skip.deleted.records': false } })
+  leader.produce(2)
+  const worker = leader.worker()
+  await worker.take()
+  leader.log.startOffset = 2
+  leader.produce(1)
+  expect(await worker.take()).toBe('2')
+  await worker.settle('accept', '0-2')
+  leader.produce(5)
+  leader.log.startOffset = 6
+  const errorMessage = expect.stringContaining('Offsets 3 to 5 were deleted')
+  const refused = [{ fetchRefusal: { errorCode: ErrorCode.OFFSET_OUT_OF_RANGE, errorMessage } }]
+  expect(await worker.answers()).toMatchObject(refused)
+  leader.log.changeLeader()
+  expect(await leader.worker('b').answers()).toMatchObject(refused)
+  expect(leader.states.of(leader.key).startOffset).toBe(3)
+})
+
 test("a dead letter contains the worker's most recent error, or the reason why the last attempt had no result", async () => {
   const leader = withDeadLetters({ configs: { ...copying, 'share.delivery.count.limit': 2 } })
   leader.produce([{}, {}, {}, {}, { headers: { '__dlq.errors.detail': 'forged' } }])

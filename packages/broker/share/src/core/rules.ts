@@ -12,5 +12,7 @@ export const readsCommitted = ({ config }: GroupRules): boolean => config['share
 
 export const ordersByKey = ({ config }: GroupRules): boolean => config['share.ordering'] === 'key'
 
+export const skipsDeleted = ({ config }: GroupRules): boolean => config['share.skip.deleted.records']
+
 /** Whether deliveries are saved, so that the next leader can honor their locks. */
 export const savesDeliveries = (rules: GroupRules): boolean => ordersByKey(rules) || keepsEveryLock(rules.config)

@@ -25,6 +25,8 @@ const QUIET_MS = 5000
 const finalCodes: ReadonlySet<number | undefined> = new Set([
   ErrorCode.GROUP_AUTHORIZATION_FAILED,
   ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+  // The group does not skip deleted records (share.skip.deleted.records).
+  ErrorCode.OFFSET_OUT_OF_RANGE,
   ErrorCode.SASL_AUTHENTICATION_FAILED,
   ErrorCode.UNSUPPORTED_VERSION
 ])

@@ -17,6 +17,7 @@ export function checkCommonKeys(plugin: Plugin, config: Config): Problem[] {
     ),
     ...(plugin.type === 'sink' ? checkInput(config) : checkTopicCreation(config)),
     ...checkCounts(config),
+    ...checkTaskCount(plugin, config),
     ...checkDeadLetters(plugin, config)
   ]
 }
@@ -62,6 +63,12 @@ function checkCounts({ given }: Config): Problem[] {
   ]
     .filter((key) => /^\s*0+\s*$/.test(given.get(key) ?? ''))
     .map((key) => ({ key, message: `${key} must be positive, or -1 for the broker's default.` }))
+}
+
+function checkTaskCount({ isSingleTask, name }: Plugin, { given }: Config): Problem[] {
+  const key = 'tasks.max'
+  if (isSingleTask !== true || !(Number(given.get(key)) > 1)) return []
+  return [{ key, message: `${key} has no effect above 1, because ${name} always runs one task.`, isWarning: true }]
 }
 
 function checkDeadLetters(plugin: Plugin, config: Config): Problem[] {

@@ -44,6 +44,13 @@ test.each(['errors.log.enable', 'consumer.override.max.poll.records', 'errors.de
     expect(check({ [key]: '1' })).toEqual([{ key, message: expect.stringContaining('no effect'), isWarning: true }])
 )
 
+test.each(plugins)('$name warns about tasks.max=2 only if it runs one task', ({ name, isSingleTask }) => {
+  const problems = check({ 'connector.class': name, 'tasks.max': '2' }).filter(({ key }) => key === 'tasks.max')
+  expect(problems).toMatchObject(
+    isSingleTask ? [{ message: expect.stringContaining('one task'), isWarning: true }] : []
+  )
+})
+
 test('finds a class by its simple name only if that name is unique', () => {
   expect(pluginOf('S3Sink')?.name).toBe('io.confluent.connect.s3.S3SinkConnector')
   expect(pluginOf('JdbcSinkConnector')).toBeUndefined()

@@ -98,6 +98,11 @@ export const shareGroupKeys = configKeys({
     own: true,
     doc: 'Whether the group honors the deliver-at and expires-at headers. The broker decompresses batches only if this is true or share.ordering is used.'
   }),
+  'share.skip.deleted.records': booleanKey({
+    defaultValue: true,
+    own: true,
+    doc: "Whether the group skips records that were deleted before it processed them. If false, a fetch that reaches such a record fails with OFFSET_OUT_OF_RANGE until the group's offset is changed."
+  }),
   'share.topic.priority': listKey({
     defaultValue: [],
     own: true,

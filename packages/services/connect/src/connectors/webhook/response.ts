@@ -2,6 +2,11 @@
 const RETRY_AFTER_MS_MAX = 3_600_000
 /** Only these statuses blame the record. Any other failure could be caused by the URL, the login or the receiver. */
 const recordStatuses: ReadonlySet<number> = new Set([400, 413, 422])
+/** These statuses describe the receiver, so other records would get them too. */
+const outageStatuses: ReadonlySet<number> = new Set([401, 429, 502, 503])
+
+/** No connection was established, so the failure cannot be caused by the record. */
+export class Unreachable extends Error {}
 
 export interface WebhookResponse {
   readonly status: number
@@ -13,14 +18,19 @@ export interface WebhookResponse {
 export type Result =
   | { readonly kind: 'delivered' }
   | { readonly kind: 'refused'; readonly why: string }
-  | { readonly kind: 'failed'; readonly why: string; readonly retryAfterMs: number }
+  | { readonly kind: 'failed'; readonly why: string; readonly retryAfterMs: number; readonly isOutage: boolean }
 
 export function resultOf({ status, retryAfter, text }: WebhookResponse, nowMs: number): Result {
   if (status >= 200 && status < 300) return { kind: 'delivered' }
   const body = text.replaceAll(/[\s\p{Cc}]+/gu, ' ').trim()
   const why = `The receiver responded with status ${status}${body === '' ? '' : ` (${body})`}.`
   if (recordStatuses.has(status)) return { kind: 'refused', why }
-  return { kind: 'failed', why: why + adviceFor(status), retryAfterMs: retryAfterMs(retryAfter, nowMs) }
+  return {
+    kind: 'failed',
+    why: why + adviceFor(status),
+    retryAfterMs: retryAfterMs(retryAfter, nowMs),
+    isOutage: outageStatuses.has(status)
+  }
 }
 
 function adviceFor(status: number): string {

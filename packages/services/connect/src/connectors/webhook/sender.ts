@@ -2,12 +2,14 @@ import { asError, Semaphore } from '@gregor/base'
 import { Alarm } from '@gregor/client'
 import type { TaskContext } from '../../kit/index.ts'
 import { signer, type WebhookRequest } from './request.ts'
-import { type Result, resultOf, type WebhookResponse } from './response.ts'
+import { type Result, resultOf, Unreachable, type WebhookResponse } from './response.ts'
 
 const FIRST_BACKOFF_MS = 250
 const BACKOFF_MS_MAX = 10_000
 
 export type Post = (request: WebhookRequest) => Promise<WebhookResponse>
+/** A failure such as status 500 makes the state `unknown`, because the receiver may fail only for that record. */
+type ReceiverState = 'up' | 'down' | 'unknown'
 type SenderContext = Pick<TaskContext, 'config' | 'clock' | 'pause' | 'stopping'>
 
 /** Repeats each request until the receiver accepts or refuses it. */
@@ -20,6 +22,8 @@ export class Sender {
   readonly #sleeping = new Set<Alarm>()
   readonly #failing = new Map<WebhookRequest, string>()
   #pausedUntilMs = 0
+  #receiver: ReceiverState = 'unknown'
+  #failure = new AbortController()
 
   constructor(context: SenderContext, post: Post) {
     this.#context = context
@@ -34,17 +38,32 @@ export class Sender {
     return this.#failing.values().next().value
   }
 
+  /** What the latest attempt has shown. */
+  get receiver(): ReceiverState {
+    return this.#receiver
+  }
+
+  /** Aborts when the next attempt fails, which ends a wait for more records. */
+  get nextFailure(): AbortSignal {
+    if (this.#failure.signal.aborted) this.#failure = new AbortController()
+    return this.#failure.signal
+  }
+
   /** Returns undefined if the task stops, or if `isHeld` says that the record may now be with another worker. */
   async send(request: WebhookRequest, isHeld: () => boolean): Promise<Exclude<Result, { kind: 'failed' }> | undefined> {
     const { clock } = this.#context
     try {
       for (let failures = 0; ; failures++) {
         const result = await this.#slots.run(() => this.#attempt(request, isHeld))
-        if (result?.kind !== 'failed') {
+        if (result === undefined) return undefined
+        if (result.kind !== 'failed') {
+          this.#receiver = 'up'
           // A repeated request has succeeded, so the outage is probably over.
           if (this.#failing.has(request)) this.#wakeAll()
           return result
         }
+        this.#receiver = result.isOutage ? 'down' : 'unknown'
+        this.#failure.abort()
         // A single failure is common, for example when the receiver has just closed an idle connection.
         if (failures > 0 || this.#pausedUntilMs - clock.monotonicMs() > BACKOFF_MS_MAX) {
           this.#failing.set(
@@ -71,7 +90,8 @@ export class Sender {
         this.#pausedUntilMs = Math.max(this.#pausedUntilMs, clock.monotonicMs() + result.retryAfterMs)
       return result
     } catch (error) {
-      return { kind: 'failed', why: `The request failed: ${asError(error).message}`, retryAfterMs: 0 }
+      const why = `The request failed: ${asError(error).message}`
+      return { kind: 'failed', why, retryAfterMs: 0, isOutage: error instanceof Unreachable }
     }
   }
 

@@ -1,5 +1,6 @@
-import { Alarm, type Delivery, recordSize, type ShareConsumer } from '@gregor/client'
-import { type QueueSinkContext, RecordError } from '../../kit/index.ts'
+import { Alarm, type Delivery, KafkaError, recordSize, type ShareConsumer } from '@gregor/client'
+import { ErrorCode } from '@gregor/protocol'
+import { DataLossError, type QueueSinkContext, RecordError } from '../../kit/index.ts'
 import { requestOf } from './request.ts'
 import type { Sender } from './sender.ts'
 
@@ -10,6 +11,8 @@ const TAKE_BYTES_MAX = 1 << 20
 const ROUND_MS = 1000
 /** A shorter outage of the share group, such as an election, does not count as a failure. */
 const OBSTACLE_MS = 5000
+/** While it is unknown whether the receiver or a record is at fault, one more record is tried at this interval. */
+const PROBE_MS = 5000
 
 export type WorkerContext = Pick<
   QueueSinkContext,
@@ -39,6 +42,8 @@ export class Worker {
   #deadLetters = 0
   #obstacleSinceMs: number | undefined
   #problem: string | null | undefined
+  #nextProbeMs = 0
+  #loss: DataLossError | undefined
 
   constructor(context: WorkerContext, queue: Queue, sender: Sender) {
     this.#context = context
@@ -48,22 +53,43 @@ export class Worker {
   }
 
   async run(): Promise<void> {
-    const { stopping, clock } = this.#context
+    const { stopping } = this.#context
     while (!stopping.aborted && this.#failures.length === 0) {
       this.#renewLocks()
       this.#reportProblem()
-      if (!this.#hasSpace()) {
-        this.#alarm.reset()
-        await this.#alarm.sleep(ROUND_MS)
-        continue
-      }
-      const recordsMax = HELD_RECORDS_MAX - this.#held.size
-      const startMs = clock.monotonicMs()
-      for (const delivery of await this.#queue.take({ recordsMax, bytesMax: TAKE_BYTES_MAX, waitMs: ROUND_MS }))
-        this.#start({ delivery, lockedUntilMs: startMs + delivery.lockMs })
+      // The held records are delivered first, because they may have been deleted from the topic too.
+      if (this.#loss !== undefined && this.#held.size === 0) throw this.#loss
+      const recordsMax = this.#wanted()
+      this.#alarm.reset()
+      await (recordsMax === 0 ? this.#alarm.sleep(ROUND_MS) : this.#take(recordsMax))
     }
     if (this.#failures.length > 0) throw this.#failures[0]
     await Promise.all(this.#held.values())
+  }
+
+  /** Returns how many records to take now. Waiting for a quarter of the space avoids a fetch for each record. */
+  #wanted(): number {
+    const { size } = this.#held
+    if (this.#loss !== undefined || size > 0.75 * HELD_RECORDS_MAX || this.#heldBytes >= HELD_BYTES_MAX) return 0
+    const { receiver } = this.#sender
+    if (receiver === 'up') return HELD_RECORDS_MAX - size
+    return size === 0 || (receiver === 'unknown' && this.#context.clock.monotonicMs() >= this.#nextProbeMs) ? 1 : 0
+  }
+
+  async #take(recordsMax: number): Promise<void> {
+    const startMs = this.#context.clock.monotonicMs()
+    const options = { recordsMax, bytesMax: TAKE_BYTES_MAX, waitMs: ROUND_MS, signal: this.#sender.nextFailure }
+    try {
+      for (const delivery of await this.#queue.take(options)) {
+        this.#nextProbeMs = recordsMax === 1 ? startMs + PROBE_MS : 0
+        this.#start({ delivery, lockedUntilMs: startMs + delivery.lockMs })
+      }
+    } catch (error) {
+      if (!(error instanceof KafkaError) || error.code !== ErrorCode.OFFSET_OUT_OF_RANGE) throw error
+      this.#loss = new DataLossError(
+        `Webhooks were lost in ${error.message}. To continue, stop the connector, alter its offset for that partition to the next offset, and resume it.`
+      )
+    }
   }
 
   #reportProblem(): void {
@@ -72,13 +98,11 @@ export class Worker {
     const nowMs = clock.monotonicMs()
     this.#obstacleSinceMs = obstacle === undefined ? undefined : (this.#obstacleSinceMs ?? nowMs)
     const isBlocked = nowMs - (this.#obstacleSinceMs ?? nowMs) > OBSTACLE_MS
-    const problem = this.#sender.problem ?? (isBlocked ? `The connector cannot fetch records: ${obstacle}.` : null)
+    const problem =
+      this.#loss?.message ??
+      this.#sender.problem ??
+      (isBlocked ? `The connector cannot fetch records: ${obstacle}.` : null)
     if (problem !== this.#problem) report({ error: (this.#problem = problem) })
-  }
-
-  /** Waiting for a quarter of the space avoids a fetch for each record. */
-  #hasSpace(): boolean {
-    return this.#held.size <= 0.75 * HELD_RECORDS_MAX && this.#heldBytes < HELD_BYTES_MAX
   }
 
   #start(held: Held): void {
@@ -89,7 +113,7 @@ export class Worker {
       .finally(() => {
         this.#held.delete(held)
         this.#heldBytes -= bytes
-        if (this.#hasSpace() || this.#failures.length > 0) this.#alarm.ring()
+        if (this.#wanted() > 0 || this.#failures.length > 0) this.#alarm.ring()
       })
     this.#held.set(held, done)
   }

@@ -3,13 +3,17 @@ import type { Delivery, Outcome } from '@gregor/client'
 import { describe, expect, test } from '@jest/globals'
 import { ManualTime } from '../../../../../../test/support/manual-time.ts'
 import { webhookPlugins } from '../../../src/connectors/webhook/plugins.ts'
-import { resultOf, type WebhookResponse } from '../../../src/connectors/webhook/response.ts'
+import { resultOf, Unreachable, type WebhookResponse } from '../../../src/connectors/webhook/response.ts'
 import { Sender } from '../../../src/connectors/webhook/sender.ts'
 import { type Queue, Worker, type WorkerContext } from '../../../src/connectors/webhook/worker.ts'
 import { Config } from '../../../src/kit/index.ts'
 
 const lockMs = 15_000
 const responseOf = (status: number, retryAfter?: string): WebhookResponse => ({ status, retryAfter, text: '' })
+
+function unreachable(): WebhookResponse {
+  throw new Unreachable('connect ECONNREFUSED')
+}
 
 function start(
   count: number,
@@ -74,20 +78,35 @@ function start(
 }
 
 describe('the webhook worker', () => {
-  test('only renews its locks during an outage, and delivers everything afterward', async () => {
-    let status = 503
-    const { state, advance, accepted } = start(600, () => responseOf(status))
-    await advance(20)
-    expect([state.taken, new Set(state.verdicts)]).toEqual([512, new Set(['renew'])])
-    expect(state.details).toEqual({ error: expect.stringContaining('status 503') })
-    status = 200
+  test.each([
+    ['responds with 503', () => responseOf(503), 1],
+    ['cannot be reached', unreachable, 1],
+    ['responds with 500, which one record could cause', () => responseOf(500), 5]
+  ])('takes no backlog and only renews its locks while the receiver %s', async (_, fail, taken) => {
+    let isDown = true
+    const { state, advance, accepted } = start(600, () => (isDown ? fail() : responseOf(200)))
+    await advance(22)
+    expect([state.taken, new Set(state.verdicts)]).toEqual([taken, new Set(['renew'])])
+    expect(state.details).toEqual({ error: expect.stringContaining('is not delivered yet') })
+    isDown = false
     await advance(12)
     expect([accepted(), state.details]).toEqual([600, { error: null }])
   })
 
+  test('takes nothing more once an outage has begun', async () => {
+    let takenBefore: number | undefined
+    const { state, advance } = start(2000, (offset) => {
+      if (offset < 300) return responseOf(200)
+      takenBefore ??= state.taken
+      return responseOf(503)
+    })
+    await advance(60)
+    expect(state.taken).toBe(takenBefore)
+  })
+
   test('delivers other records while one keeps failing', async () => {
     const { advance, accepted } = start(600, (offset) => responseOf(offset === 0 ? 500 : 200))
-    await advance(2)
+    await advance(7)
     expect(accepted()).toBe(599)
   })
 

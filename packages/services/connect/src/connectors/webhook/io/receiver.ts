@@ -4,7 +4,7 @@ import { checkServerIdentity, connect as connectTls, createSecureContext } from 
 import type { Duplex } from 'node:stream'
 import type { ConnectorContext } from '../../../kit/index.ts'
 import type { WebhookRequest } from '../request.ts'
-import type { WebhookResponse } from '../response.ts'
+import { Unreachable, type WebhookResponse } from '../response.ts'
 
 const TEXT_BYTES_MAX = 300
 /** A connection is closed rather than reused if its response is longer than this. */
@@ -27,7 +27,7 @@ export class Receiver {
     this.#agent.createConnection = (_: ClientRequestArgs, deliver?: (error: Error | null, socket: Duplex) => void) => {
       this.connect().then(
         (socket) => deliver!(null, socket),
-        (error: Error) => deliver!(error, undefined as never)
+        (error: Error) => deliver!(new Unreachable(error.message), undefined as never)
       )
       return undefined
     }

@@ -1,4 +1,5 @@
 import type { Session } from '@gregor/admin'
+import { applyConfigs } from '@gregor/admin/configs'
 import { setUpQueue } from '@gregor/admin/queues'
 import { asError } from '@gregor/base'
 import { ShareConsumer } from '@gregor/client'
@@ -38,6 +39,8 @@ async function consume(context: QueueSinkContext): Promise<void> {
     lockMs: LOCK_MS,
     deadLetters: config.optional('errors.deadletterqueue.topic.name') || `dlq.${group}`
   })
+  const stopAtLoss = { set: { 'share.skip.deleted.records': 'false' }, unset: [] }
+  await applyConfigs(kafka as Session, { kind: 'group', name: group }, stopAtLoss)
   const queue = new ShareConsumer(kafka, { group, topics, everyPartition: true, newLeaderWaitMs: () => LOCK_MS })
   await queue.join()
   const receiver = new Receiver(context)
