@@ -8,6 +8,8 @@ import { childSettings, resolveOn } from './child-settings.ts'
 
 export const connectorJobKind: JobKind = {
   entry: entryFile('connector-process'),
+  // Each further arena of glibc's allocator keeps freed buffers of its own.
+  environment: { MALLOC_ARENA_MAX: '1' },
   handlers: (run) => ({
     ...registryHandlers(run.node, run.owner),
     ...runtimeHandlers(run.node, run.owner, run.job),

@@ -31,6 +31,8 @@ class RunningChild implements Child {
       `--max-old-space-size=${Math.ceil(options.memoryBytes / 2 ** 20)}`,
       // V8 would derive a large young generation from that limit, in which dead buffers wait long to be freed.
       '--max-semi-space-size=8',
+      // By default, the heap may grow to four times its live size between collections.
+      '--heap-growing-percent=100',
       '--expose-gc',
       // Fast API calls can make Node 26 abort (see avoid-node-abort.ts in packages/apps/server).
       '--no-turbo-fast-api-calls'

@@ -15,6 +15,8 @@ export interface WriteOptions {
 
 // oxlint-disable-next-line no-control-regex
 const NEEDS_ESCAPE = /["\\\u0000-\u001f\ud800-\udfff]/
+// oxlint-disable-next-line no-control-regex
+const NEEDS_HEX_ESCAPE = /[\u0000-\u001f\ud800-\udfff]/
 const ALL_ESCAPED = new RegExp(NEEDS_ESCAPE, 'g')
 
 function escape(character: string): string {
@@ -24,7 +26,10 @@ function escape(character: string): string {
 }
 
 /** Unlike `JSON.stringify`, Jackson escapes surrogate pairs and uses uppercase hexadecimal digits. */
-export const quote = (text: string): string => `"${NEEDS_ESCAPE.test(text) ? text.replace(ALL_ESCAPED, escape) : text}"`
+export function quote(text: string): string {
+  if (!NEEDS_ESCAPE.test(text)) return `"${text}"`
+  return NEEDS_HEX_ESCAPE.test(text) ? `"${text.replace(ALL_ESCAPED, escape)}"` : JSON.stringify(text)
+}
 
 const floatJson = (value: number, bits: 32 | 64): string =>
   Number.isFinite(value) ? javaFloatText(value, bits) : `"${value}"`
@@ -107,12 +112,22 @@ export function jsonWriters({
 function structWriter({ fields }: StructSchema, writerOf: (schema: Schema) => JsonWriter): JsonWriter {
   const heads = fields.map(({ name }, index) => `${index === 0 ? '' : ','}${quote(name)}:`)
   const writers = fields.map(({ schema }) => writerOf(schema))
+  // Most fields of a change event are the same as in the previous event, so the last text of each field is kept.
+  const lastValues: (Value | undefined)[] = fields.map(() => undefined)
+  const lastTexts = fields.map(() => '')
   return (value) => {
     if (!isList(value)) return mismatch('is not a struct, which its schema requires')
     let json = '{'
     let index = 0
     try {
-      for (; index < heads.length; index++) json += heads[index]! + writers[index]!(value[index] ?? null)
+      for (; index < heads.length; index++) {
+        const item = value[index] ?? null
+        if (!Object.is(item, lastValues[index])) {
+          lastTexts[index] = heads[index]! + writers[index]!(item)
+          lastValues[index] = item !== null && typeof item === 'object' ? undefined : item
+        }
+        json += lastTexts[index]!
+      }
     } catch (error) {
       throw Mismatch.inField(error, fields[index]!.name)
     }

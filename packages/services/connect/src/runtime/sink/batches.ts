@@ -3,7 +3,7 @@ import { type KafkaRecord, ProtocolError } from '@gregor/protocol'
 import type { KafkaOffset } from '../../kit/index.ts'
 import { Origin } from './decoder.ts'
 
-const BATCH_RECORDS_MAX = 5000
+const BATCH_RECORDS_MAX = 2000
 const BATCH_BYTES_MAX = 2 << 20
 
 interface Fetched {

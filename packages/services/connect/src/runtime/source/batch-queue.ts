@@ -3,7 +3,7 @@ import type { SourceBatch } from '../../kit/index.ts'
 import type { PlacedRecord } from '../output-topics.ts'
 
 /** The source is suspended while this many bytes wait for the writer. */
-export const QUEUED_BYTES_MAX = 2 << 20
+export const QUEUED_BYTES_MAX = 256 << 10
 /** A batch without records also takes memory. */
 const BATCH_OVERHEAD_BYTES = 256
 const LONG_WAIT_MS = 60_000

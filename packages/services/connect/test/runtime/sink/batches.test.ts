@@ -15,12 +15,12 @@ const fetched = (partition: number, count: number, bytes: number) => {
 }
 
 test('rawBatches limits records and bytes, and gives each batch the offsets after it', () => {
-  const batches = [...rawBatches([fetched(0, 6000, 1), fetched(1, 3, 1 << 20)])]
+  const batches = [...rawBatches([fetched(0, 3000, 1), fetched(1, 3, 1 << 20)])]
   expect(
     batches.map(({ origins, ends }) => [origins.length, ends.map(({ partition, offset }) => `${partition}@${offset}`)])
   ).toEqual([
-    [5000, ['0@5000']],
-    [1002, ['0@6001', '1@2']],
+    [2000, ['0@2000']],
+    [1002, ['0@3001', '1@2']],
     [1, ['1@4']]
   ])
 })

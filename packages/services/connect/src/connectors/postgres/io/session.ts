@@ -34,7 +34,8 @@ const settings = {
   row_security: 'off'
 }
 
-const BUFFERED_BYTES_MAX = 256 * 1024
+/** The objects of a small batch are freed by the next minor garbage collection, which keeps the heap small. */
+const BUFFERED_BYTES_MAX = 32 * 1024
 const TICK_MS = 1000
 const PING_TICKS = 10
 const SILENT_TICKS_MAX = 120
