@@ -54,7 +54,8 @@ export async function createPipeline({ host, port, user, password, database }) {
   await putConnector('revenue-lake', {
     'connector.class': 'file-sink',
     topics: 'country_revenue',
-    directory: 'lake',
+    // This is the first directory of connect.file.roots.
+    directory: '.',
     'local.shared': 'true',
     format: 'parquet',
     'partition.by': 'day',

@@ -32,7 +32,7 @@ test('database-to-lake: changes reach a second table and Parquet files through a
       return (await readdir(root, { recursive: true })).find((name) => name.endsWith('.parquet'))
     }
     const name = await until('a Parquet file exists', firstFile, 90_000)
-    expect(name).toMatch(/^lake\/.*country_revenue\+0\+0+\./)
+    expect(name).toMatch(/^country_revenue\/.*country_revenue\+0\+0+\./)
     const file = new Uint8Array(await readFile(join(root, name))).buffer
     const rows = await parquetReadObjects({ file })
     expect(rows.map(({ country, purchases, cents }) => [country, typeof purchases, typeof cents])).toContainEqual([

@@ -6,7 +6,7 @@ import { parseJson } from '@gregor/schemas'
 
 import { afterAll, describe, expect, test } from '@jest/globals'
 import { logicalTypes, type Schema, type Value } from '../../packages/services/connect/src/kit/index.ts'
-import { decimalBytes } from '../../packages/services/connect/src/values/index.ts'
+import { decimalBytes, textDecimalSchema } from '../../packages/services/connect/src/values/index.ts'
 import { seededRandom } from '../support/seeded-random.ts'
 import { type Content, filesBelow, loadSink, readInPython, runSink } from './support/file-sink.ts'
 
@@ -328,4 +328,16 @@ test('JSON lines keep all digits, and show logical types in readable form', asyn
   ])
   expect(path).toMatch(/orders\+0\+0000000000\.json\.gz$/)
   expect(String(gunzipSync(readFileSync(path)))).toBe(`${line}\n{"price":1.50,"date":"1970-01-01"}\n`)
+})
+
+test('decimal strings of different scales share a decimal column, in which NaN is a bad record', async () => {
+  const row = (precision: number, scale: number, price: string): Content => ({
+    schema: struct({ price: textDecimalSchema({ precision, scale }, true) }),
+    value: [price]
+  })
+  const { parquet } = await readBoth(
+    [row(5, 3, '1.125'), row(5, 3, 'NAN'), row(8, 1, '-1234567.5')],
+    ['finite numbers']
+  )
+  expect(parquet).toEqual({ types: { price: 'decimal128(10, 3)' }, columns: { price: ['1.125', '-1234567.500'] } })
 })

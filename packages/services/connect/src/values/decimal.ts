@@ -9,6 +9,36 @@ const SMALL_BYTES_MAX = 6
 
 export const scaleOf = (schema: Schema): number => Number(schema.parameters?.['scale'] ?? 0)
 
+export interface DecimalType {
+  readonly precision: number
+  readonly scale: number
+}
+
+/** The prefix of the parameters that Debezium adds with `datatype.propagate.source.type`. */
+const SOURCE_COLUMN = '__debezium.source.column.'
+
+/** Returns the schema of a string that holds a decimal. Without `type`, each value has its own scale. */
+export const textDecimalSchema = (type: DecimalType | undefined, optional: boolean): Schema => ({
+  type: 'string',
+  optional,
+  parameters: {
+    [`${SOURCE_COLUMN}type`]: 'NUMERIC',
+    ...(type && { [`${SOURCE_COLUMN}length`]: String(type.precision), [`${SOURCE_COLUMN}scale`]: String(type.scale) })
+  }
+})
+
+export const isTextDecimal = ({ type, parameters }: Schema): boolean =>
+  type === 'string' && /^(?:NUMERIC|DECIMAL)$/i.test(parameters?.[`${SOURCE_COLUMN}type`] ?? '')
+
+/** Returns undefined unless the schema is that of a decimal string with a fixed scale. */
+export function textDecimalOf(schema: Schema): DecimalType | undefined {
+  const precision = Number(schema.parameters?.[`${SOURCE_COLUMN}length`])
+  const scale = Number(schema.parameters?.[`${SOURCE_COLUMN}scale`])
+  if (!isTextDecimal(schema) || !Number.isInteger(precision) || !Number.isInteger(scale)) return undefined
+  // PostgreSQL allows up to 1,000 digits in a declaration. Its JDBC driver reports 0 or more than that for none.
+  return precision >= 1 && precision <= 1000 ? { precision: Math.max(precision, scale), scale } : undefined
+}
+
 /** Reads a big-endian integer in two's complement. */
 export function unscaledOf(bytes: Uint8Array): bigint {
   if (bytes.length === 0) throw new RecordError('A decimal must have at least one byte.')

@@ -1,5 +1,15 @@
-export { decimalBytes, decimalText, scaleOf, unscaledBytes, unscaledOf } from './decimal.ts'
+export {
+  decimalBytes,
+  decimalText,
+  type DecimalType,
+  isTextDecimal,
+  scaleOf,
+  textDecimalOf,
+  textDecimalSchema,
+  unscaledBytes,
+  unscaledOf
+} from './decimal.ts'
 export { bufferOf, fieldOf, isList, isMap, perSchema, type TypedValue } from './access.ts'
 export { javaFloatText, javaText } from './java-text.ts'
-export { logicalText, type Temporal, temporalOf, temporalText, variableScaleDecimal } from './logical.ts'
+export { infiniteDays, logicalText, type Temporal, temporalOf, temporalText, variableScaleDecimal } from './logical.ts'
 export { plainJson } from './plain-json.ts'

@@ -54,19 +54,34 @@ function timeText(nanos: bigint): string {
   return `${padded(Math.floor(seconds / 3600))}:${padded(Math.floor(seconds / 60) % 60)}:${padded(seconds % 60)}${digits}`
 }
 
-/** Returns ISO 8601 text without a time zone, such as `2024-05-01T12:00:00.123456`. Timestamps are in UTC. */
-export function temporalText({ kind, nanos }: Temporal, amount: number | bigint): string {
+/** The days that Debezium writes for PostgreSQL's infinite dates. */
+export const infiniteDays = { infinity: 2_146_033_979, '-infinity': -2_147_472_691 } as const
+/** Debezium writes infinite timestamps as integers close to the limits of an int64. */
+const INFINITE = 9_223_372_036_825_200_000n
+
+/**
+ * Returns ISO 8601 text, such as `2024-05-01T12:00:00.123456`, or `infinity` or `-infinity`. A timestamp is in UTC, and
+ * ends with `zone`.
+ */
+export function temporalText({ kind, nanos }: Temporal, amount: number | bigint, zone = ''): string {
+  const isInfinite =
+    kind === 'date'
+      ? amount >= infiniteDays.infinity || amount <= infiniteDays['-infinity']
+      : nanos !== 1n && (amount >= INFINITE || amount <= -INFINITE)
+  if (isInfinite) return amount > 0 ? 'infinity' : '-infinity'
   if (kind === 'date') return dateText(Number(amount))
   const total = BigInt(amount) * nanos
   if (kind === 'time') return timeText(total)
   const time = ((total % DAY) + DAY) % DAY
-  return `${dateText(Number((total - time) / DAY))}T${timeText(time)}`
+  return `${dateText(Number((total - time) / DAY))}T${timeText(time)}${zone}`
 }
 
 /** Returns a function that prints a non-null decimal, date, time or timestamp, or undefined for any other type. */
 export function logicalText(schema: Schema): ((value: Value) => string) | undefined {
   const temporal = temporalOf(schema)
-  if (temporal !== undefined) return (value) => temporalText(temporal, value as number | bigint)
+  // Debezium uses its own timestamp types for columns without a time zone.
+  const zone = schema.name === logicalTypes.timestamp ? 'Z' : ''
+  if (temporal !== undefined) return (value) => temporalText(temporal, value as number | bigint, zone)
   if (schema.name === logicalTypes.decimal && schema.type === 'bytes') {
     const scale = scaleOf(schema)
     return (value) => decimalText(value as Uint8Array, scale)

@@ -1,5 +1,5 @@
 import { JsonNumber, shortestFloat } from '@gregor/schemas'
-import { logicalTypes, type Schema, type Value } from '../kit/index.ts'
+import type { Schema, Value } from '../kit/index.ts'
 import { bufferOf, isList, isMap, perSchema } from './access.ts'
 import { logicalText, temporalOf } from './logical.ts'
 
@@ -19,12 +19,7 @@ const printerOf = perSchema((schema): Printer => {
 
 function compile(schema: Schema): Printer {
   const text = logicalText(schema)
-  if (text !== undefined) {
-    if (temporalOf(schema) === undefined) return text
-    // Debezium uses its own timestamp types for columns without a time zone.
-    const zone = schema.name === logicalTypes.timestamp ? 'Z' : ''
-    return (value) => `"${text(value)}${zone}"`
-  }
+  if (text !== undefined) return temporalOf(schema) === undefined ? text : (value) => `"${text(value)}"`
   if (schema.type === 'float32') return (value) => printUntyped(shortestFloat(Math.fround(value as number)))
   if (schema.type === 'array') {
     const item = printerOf(schema.items)

@@ -88,6 +88,11 @@ export function postgresKeys(isDebezium: boolean): ConfigKey[] {
       }
     ),
     records(
+      'decimal.propagate.type',
+      'In the mode `string`, adds the precision and scale to the schema, so that sinks create decimal columns.',
+      flag(!isDebezium)
+    ),
+    records(
       'time.precision.mode',
       "The form of dates and times. `connect` uses Kafka Connect's types, which hold only milliseconds.",
       oneOf('adaptive', 'adaptive_time_microseconds', 'microseconds', 'connect')

@@ -1,7 +1,7 @@
 import { spreadsheetText } from '@gregor/base/format'
 import { stringify } from 'csv-stringify/sync'
 import type { Schema, Value } from '../../kit/index.ts'
-import { logicalText, plainJson } from '../../values/index.ts'
+import { isTextDecimal, logicalText, plainJson } from '../../values/index.ts'
 import type { FileFormat } from './format.ts'
 import { textOf } from './leaves.ts'
 import { tableOf, tableRow } from './table.ts'
@@ -11,6 +11,9 @@ interface CsvSettings {
   readonly isForSpreadsheets: boolean
 }
 
+const DECIMAL = /^-?\d+(?:\.\d+)?$/
+const TIME = /^\d[\d:.TZ+-]*$/
+
 /** Writes RFC 4180 with a header. A null is an empty cell, and an empty string is a pair of quotes. */
 export function csvFormat({ delimiter, isForSpreadsheets }: CsvSettings): FileFormat {
   const protect = isForSpreadsheets ? spreadsheetText : (text: string) => text
@@ -19,6 +22,9 @@ export function csvFormat({ delimiter, isForSpreadsheets }: CsvSettings): FileFo
   const cellOf = (schema: Schema): ((value: Value) => string) => {
     const text = textOf(schema)
     // A spreadsheet may convert numbers, booleans and times, which is what their types ask for.
+    const usual = isTextDecimal(schema) ? DECIMAL : schema.name?.startsWith('io.debezium.time.') ? TIME : undefined
+    if (schema.type === 'string' && usual !== undefined)
+      return (value) => (usual.test(value as string) ? (value as string) : protect(value as string))
     const isText = (schema.type === 'string' || schema.type === 'bytes') && logicalText(schema) === undefined
     return isText ? (value) => protect(text(value)) : text
   }

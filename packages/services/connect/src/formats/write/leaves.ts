@@ -1,5 +1,13 @@
 import { logicalTypes, type PrimitiveType, RecordError, type Schema, type Value } from '../../kit/index.ts'
-import { logicalText, plainJson, temporalOf, unscaledOf } from '../../values/index.ts'
+import {
+  decimalBytes,
+  type DecimalType,
+  logicalText,
+  plainJson,
+  temporalOf,
+  textDecimalOf,
+  unscaledOf
+} from '../../values/index.ts'
 
 type TimeUnit = 'millis' | 'micros' | 'nanos'
 
@@ -22,7 +30,7 @@ const INT64_MAX = 2n ** 63n - 1n
 
 /** Returns undefined for a schema that is stored as nested columns. */
 export function leafOf(schema: Schema): Leaf | undefined {
-  const decimal = decimalOf(schema)
+  const decimal = decimalOf(schema) ?? textDecimalOf(schema)
   if (decimal !== undefined && decimal.precision <= PRECISION_MAX && decimal.scale >= 0) return decimalLeaf(decimal)
   if (schema.name === 'io.debezium.time.ZonedTimestamp' && schema.type === 'string') {
     return { type: 'timestamp', unit: 'micros', isUtc: true, convert: (value) => microsOf(value as string) }
@@ -47,17 +55,12 @@ export function leafOf(schema: Schema): Leaf | undefined {
 /** Returns a function that formats a value other than null. Nested values become JSON, and bytes become Base64. */
 export function textOf(schema: Schema | null): (value: Value) => string {
   const logical = schema === null ? undefined : logicalText(schema)
-  if (logical !== undefined) return schema!.name === logicalTypes.timestamp ? (value) => `${logical(value)}Z` : logical
+  if (logical !== undefined) return logical
   return (value) => {
     if (typeof value === 'string') return value
     if (value instanceof Uint8Array) return Buffer.from(value).toString('base64')
     return typeof value === 'number' && !Number.isFinite(value) ? String(value) : plainJson(schema, value)
   }
-}
-
-interface DecimalType {
-  readonly precision: number
-  readonly scale: number
 }
 
 export function decimalOf({ name, type, parameters }: Schema): DecimalType | undefined {
@@ -76,7 +79,10 @@ export const decimalSchema = ({ precision, scale }: DecimalType, optional: boole
 function decimalLeaf({ precision, scale }: DecimalType): Leaf {
   const limit = 10n ** BigInt(precision)
   const convert = (value: Value): bigint => {
-    const unscaled = unscaledOf(value as Uint8Array)
+    const bytes = typeof value === 'string' ? decimalBytes(value, scale) : (value as Uint8Array)
+    if (bytes === undefined)
+      throw new RecordError(`A decimal column can store only finite numbers with at most ${scale} decimal places.`)
+    const unscaled = unscaledOf(bytes)
     if (unscaled < limit && unscaled > -limit) return unscaled
     throw new RecordError(`A decimal has more than the ${precision} digits that its column can store.`)
   }

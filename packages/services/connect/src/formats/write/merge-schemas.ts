@@ -1,5 +1,12 @@
 import type { Field, Schema, StructSchema, Value } from '../../kit/index.ts'
-import { unscaledBytes, unscaledOf } from '../../values/index.ts'
+import {
+  type DecimalType,
+  isTextDecimal,
+  textDecimalOf,
+  textDecimalSchema,
+  unscaledBytes,
+  unscaledOf
+} from '../../values/index.ts'
 import { decimalOf, decimalSchema, leafOf, textOf } from './leaves.ts'
 
 const integers = ['int8', 'int16', 'int32', 'int64']
@@ -12,10 +19,12 @@ const fitInDouble = new Set(['int8', 'int16', 'int32', 'float32', 'float64'])
 export function mergeSchemas(older: Schema, newer: Schema): Schema {
   const optional = older.optional || newer.optional
   const [a, b] = [decimalOf(older), decimalOf(newer)]
-  if (a !== undefined && b !== undefined) {
-    const scale = Math.max(a.scale, b.scale)
-    return decimalSchema({ precision: Math.max(a.precision - a.scale, b.precision - b.scale) + scale, scale }, optional)
+  if (a !== undefined && b !== undefined) return decimalSchema(widerDecimal(a, b), optional)
+  if (isTextDecimal(older) && isTextDecimal(newer)) {
+    const [c, d] = [textDecimalOf(older), textDecimalOf(newer)]
+    return { ...newer, ...textDecimalSchema(c && d && widerDecimal(c, d), optional) }
   }
+  if (isTextDecimal(older) || isTextDecimal(newer)) return { type: 'string', optional }
   if (isGroup(older) && isGroup(newer)) return { ...newer, optional, fields: mergeFields(older, newer) }
   if (older.type === 'array' && newer.type === 'array') {
     return { ...newer, optional, items: mergeSchemas(older.items, newer.items) }
@@ -33,6 +42,11 @@ export function mergeSchemas(older: Schema, newer: Schema): Schema {
     if (fitInDouble.has(older.type) && fitInDouble.has(newer.type)) return { type: 'float64', optional }
   }
   return { type: 'string', optional }
+}
+
+function widerDecimal(a: DecimalType, b: DecimalType): DecimalType {
+  const scale = Math.max(a.scale, b.scale)
+  return { precision: Math.max(a.precision - a.scale, b.precision - b.scale) + scale, scale }
 }
 
 export const isGroup = (schema: Schema): schema is StructSchema => schema.type === 'struct' && !leafOf(schema)

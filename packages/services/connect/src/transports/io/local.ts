@@ -43,7 +43,8 @@ export class LocalTransport implements Transport {
   async list(isWanted: (name: string) => boolean): Promise<Listing> {
     const directory = await this.#guard.path(this.label)
     const entries = await readdir(directory, { withFileTypes: true }).catch(ignoring('ENOENT'))
-    if (entries === undefined) throw new Error(`The directory ${this.label} does not exist on this broker. Create it first.`)
+    if (entries === undefined)
+      throw new Error(`The directory ${this.label} does not exist on this broker. Create it first.`)
     const listing: Listing = { files: [], skipped: [] }
     const names: string[] = []
     for (const entry of entries.filter((other) => !other.isDirectory() && isWanted(other.name)))

@@ -1,9 +1,9 @@
 import { JsonNumber, parseDecimal, scaledInteger, shortestFloat } from '@gregor/schemas'
-import { logicalTypes, RecordError, type Schema, type Value } from '../../../kit/index.ts'
+import { RecordError, type Schema, type Value } from '../../../kit/index.ts'
 import { bufferOf, fieldOf, isList, isMap, logicalText, plainJson, temporalOf } from '../../../values/index.ts'
 import type { Engine } from '../config/jdbc-url.ts'
 import type { Column } from '../database.ts'
-import { fitTemporal, temporalCell, untypedTemporal } from './times.ts'
+import { fitTemporal, untypedTemporal } from './times.ts'
 
 /** Converts a value that is not null to the text that the database reads, or throws a RecordError. */
 export type Encoder = (value: Value) => string
@@ -80,11 +80,6 @@ function isJsonText(schema: Schema | null, text: string): boolean {
 }
 
 function textEncoder(schema: Schema | null, engine: Engine): Encoder {
-  const temporal = schema === null ? undefined : temporalOf(schema)
-  if (temporal !== undefined) {
-    const zone = schema!.name === logicalTypes.timestamp ? 'Z' : ''
-    return (value) => temporalCell(temporal, value as number | bigint) + zone
-  }
   const logical = schema === null ? undefined : logicalText(schema)
   if (logical !== undefined) return logical
   if (schema?.type === 'float32') return (value) => String(shortestFloat(Math.fround(value as number)))

@@ -1,6 +1,6 @@
 import { JsonNumber } from '@gregor/schemas'
 import { logicalTypes, type Schema, type Value } from '../../../kit/index.ts'
-import { scaleOf, temporalOf, variableScaleDecimal } from '../../../values/index.ts'
+import { isTextDecimal, scaleOf, temporalOf, textDecimalOf, variableScaleDecimal } from '../../../values/index.ts'
 import type { Engine } from '../config/jdbc-url.ts'
 
 /** The type in Postgres and in MySQL. */
@@ -65,13 +65,17 @@ function typesOfSchema(schema: Schema): Types {
     const scale = scaleOf(schema)
     return ['numeric', scale >= 0 && scale <= 30 ? `decimal(65,${scale})` : 'longtext']
   }
+  if (isTextDecimal(schema)) {
+    const scale = textDecimalOf(schema)?.scale ?? -1
+    return scale >= 0 && scale <= 30 ? ['numeric', `decimal(65,${scale})`] : anyNumber
+  }
   if (schema.name === 'io.debezium.data.Bits') {
     const length = Number(schema.parameters?.['length'])
     return length >= 1 && length <= 64 ? [`bit(${length})`, `bit(${length})`] : ['varbit', 'longblob']
   }
   if (schema.type === 'array' && schema.items.type !== 'array') {
     const [item] = typesOfSchema(schema.items)
-    return item === 'jsonb' ? json : [`${item}[]`, 'json']
+    return item === 'jsonb' && schema.items.type !== 'string' ? json : [`${item}[]`, 'json']
   }
   return logical.get(schema.name) ?? physical[schema.type]
 }

@@ -1,21 +1,12 @@
 import { RecordError } from '../../../kit/index.ts'
-import { type Temporal, temporalText } from '../../../values/index.ts'
+import { temporalText } from '../../../values/index.ts'
 import type { Engine } from '../config/jdbc-url.ts'
 import type { Column } from '../database.ts'
 
 const [MICRO, MILLI, DAY] = [1000n, 1_000_000n, 86_400_000_000_000n]
 /** Both databases store at most microseconds. */
 const FRACTION_DIGITS_MAX = 6
-/** Debezium writes Postgres's infinite timestamps as integers close to the limits of an int64. */
-const INFINITE = 9_223_372_036_825_200_000n
 const ZONED = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d)?)(\.\d+)? ?([+-]\d\d)(?::?(\d\d))?$/
-
-export function temporalCell(temporal: Temporal, amount: number | bigint): string {
-  if (typeof amount === 'bigint' && temporal.nanos !== 1n && (amount >= INFINITE || amount <= -INFINITE)) {
-    return amount > 0n ? 'infinity' : '-infinity'
-  }
-  return temporalText(temporal, amount)
-}
 
 /**
  * Reads an integer that has no logical type. Debezium chooses its unit by the precision of the source column, which is
@@ -24,7 +15,7 @@ export function temporalCell(temporal: Temporal, amount: number | bigint): strin
 export function untypedTemporal(text: string, column: Column, isEnvelope: boolean): string {
   if (!/^-?\d{1,19}$/.test(text)) throw new RecordError('A date or time must be an ISO 8601 string or an integer.')
   const amount = BigInt(text)
-  if (column.kind === 'date') return temporalCell({ kind: 'date', nanos: DAY }, amount)
+  if (column.kind === 'date') return temporalText({ kind: 'date', nanos: DAY }, amount)
   const kind = column.kind === 'time' ? 'time' : 'timestamp'
   const magnitude = Math.abs(Number(amount))
   if (!isEnvelope && kind === 'timestamp' && amount !== 0n && (magnitude < 1e11 || magnitude >= 1e14)) {
@@ -38,7 +29,7 @@ export function untypedTemporal(text: string, column: Column, isEnvelope: boolea
       "The source column seems to have another precision than this column. Make them equal, or turn on the source's schemas."
     )
   }
-  return temporalCell({ kind, nanos: isMicros ? MICRO : MILLI }, amount)
+  return temporalText({ kind, nanos: isMicros ? MICRO : MILLI }, amount)
 }
 
 /** Adapts ISO 8601 text to a column, and rejects it if the database would drop a part of it without an error. */

@@ -57,9 +57,9 @@ function knownType(config: Config, { name, modifier, labels, element }: Postgres
   const timeMode = config.string('time.precision.mode')
   switch (name) {
     case 'numeric':
-      return numericType(config.string('decimal.handling.mode'), modifier)
+      return numericType(config, modifier)
     case 'money':
-      return moneyType(config.string('decimal.handling.mode'), modifier)
+      return moneyType(config, modifier)
     case 'bit':
     case 'varbit':
       return bitsType(modifier)

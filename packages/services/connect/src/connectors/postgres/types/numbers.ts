@@ -1,5 +1,5 @@
-import { logicalTypes, RecordError, type Value } from '../../../kit/index.ts'
-import { unscaledBytes, variableScaleDecimal } from '../../../values/index.ts'
+import { type Config, logicalTypes, RecordError, type Value } from '../../../kit/index.ts'
+import { textDecimalSchema, unscaledBytes, variableScaleDecimal } from '../../../values/index.ts'
 import { type ColumnType, fieldsOf, named, plain } from './column-type.ts'
 
 const SAFE_DIGITS_MAX = 15
@@ -37,11 +37,17 @@ const variableScale: ColumnType = {
   zero: [0, unscaledBytes(0n)]
 }
 
-function decimalType(mode: string, scale: number, parameters: Readonly<Record<string, string>> = {}): ColumnType {
+/** The digits of the largest amount of the type `money`. */
+const MONEY_DIGITS = 19
+
+function decimalType(config: Config, scale: number, digits: number | undefined, parameters = {}): ColumnType {
+  const mode = config.string('decimal.handling.mode')
   if (mode === 'double') return { schema: plain('float64'), parse: Number, zero: 0 }
   if (mode === 'string') {
     const zero = scale > 0 ? `0.${'0'.repeat(scale)}` : '0'
-    return { schema: plain('string'), parse: (text) => specialNames[text] ?? text, zero }
+    const type = digits === undefined ? undefined : { precision: digits, scale }
+    const schema = config.boolean('decimal.propagate.type') ? textDecimalSchema(type, false) : plain('string')
+    return { schema, parse: (text) => specialNames[text] ?? text, zero }
   }
   const divisor = 10n ** BigInt(Math.max(0, -scale))
   return {
@@ -52,16 +58,17 @@ function decimalType(mode: string, scale: number, parameters: Readonly<Record<st
   }
 }
 
-export function numericType(mode: string, modifier: number): ColumnType {
-  if (modifier < 0) return mode === 'precise' ? variableScale : decimalType(mode, 0)
+export function numericType(config: Config, modifier: number): ColumnType {
+  if (modifier < 0)
+    return config.string('decimal.handling.mode') === 'precise' ? variableScale : decimalType(config, 0, undefined)
   const bits = modifier - HEADER_BYTES
   // The scale is a signed number of 11 bits.
-  return decimalType(mode, (bits << 21) >> 21, { 'connect.decimal.precision': String(bits >> 16) })
+  return decimalType(config, (bits << 21) >> 21, bits >> 16, { 'connect.decimal.precision': String(bits >> 16) })
 }
 
 /** The symbols and separators depend on the server's `lc_monetary`, so only the digits and the sign are read. */
-export function moneyType(mode: string, scale: number): ColumnType {
-  const decimal = decimalType(mode, scale)
+export function moneyType(config: Config, scale: number): ColumnType {
+  const decimal = decimalType(config, scale, MONEY_DIGITS)
   const parse = (text: string) => {
     const digits = text.replaceAll(/\D/g, '').padStart(scale + 1, '0')
     const number = scale === 0 ? digits : `${digits.slice(0, -scale)}.${digits.slice(-scale)}`

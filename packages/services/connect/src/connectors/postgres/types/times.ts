@@ -1,4 +1,5 @@
 import { logicalTypes, RecordError, type Value } from '../../../kit/index.ts'
+import { infiniteDays } from '../../../values/index.ts'
 import { type ColumnType, named } from './column-type.ts'
 
 // The parsers expect the session settings DateStyle=ISO, IntervalStyle=iso_8601 and TimeZone=UTC.
@@ -8,8 +9,7 @@ const DAY_MS = 1000 * DAY_SECONDS
 /** The Gregorian calendar repeats after 400 years, which have this many days. */
 const CYCLE_DAYS = 146_097
 const MONTH_DAYS = 365.25 / 12
-/** The numbers that Debezium writes for infinite values. */
-const infiniteDates: Readonly<Record<string, number>> = { infinity: 2_146_033_979, '-infinity': -2_147_472_691 }
+/** The numbers that Debezium writes for infinite timestamps. */
 const infiniteMicros: Readonly<Record<string, bigint>> = { infinity: 2n ** 63n - 1n, '-infinity': -(2n ** 63n) }
 const infiniteMillis: Readonly<Record<string, bigint>> = {
   infinity: 9_223_372_036_825_200_000n,
@@ -40,7 +40,7 @@ function microsOfDay(text: string, at: number): number {
 
 export const dateType = (mode: string): ColumnType => ({
   schema: mode === 'connect' ? named('int32', logicalTypes.date) : debezium('int32', 'Date'),
-  parse: (text) => (text.endsWith('y') ? infiniteDates[text]! : epochDays(text)),
+  parse: (text) => (text.endsWith('y') ? infiniteDays[text as keyof typeof infiniteDays] : epochDays(text)),
   zero: 0
 })
 

@@ -1,0 +1,93 @@
+// Copies a table with the default settings of all connectors, which must keep the types of its columns.
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { until } from '../support/until.ts'
+import { ConnectClient } from './support/connect.ts'
+import { automatic, upserts } from './support/database-sink.ts'
+import { databasePassword, startPostgresDatabase, type TestDatabase } from './support/databases.ts'
+import { filesBelow, readInPython } from './support/file-sink.ts'
+
+const root = mkdtempSync(join(tmpdir(), 'gregor-types-'))
+const topics = 'db.src.orders'
+let cluster: TestCluster
+let postgres: TestDatabase
+let connect: ConnectClient
+
+beforeAll(async () => {
+  await Promise.all([
+    startTestCluster({ brokers: 1, settings: { 'connect.file.roots': root } }).then((started) => (cluster = started)),
+    startPostgresDatabase().then((started) => (postgres = started))
+  ])
+  connect = new ConnectClient(cluster)
+  await postgres.query(`CREATE USER reader SUPERUSER PASSWORD '${databasePassword}'; CREATE SCHEMA src;
+    CREATE TABLE src.orders (id int PRIMARY KEY, price numeric(10,2), cash money, ratio numeric, prices numeric(6,1)[],
+      documents jsonb[], placed timestamptz, last_day date, expires timestamp);
+    INSERT INTO src.orders VALUES
+      (1, -0.01, 12.5, 0.333, '{1.5,NULL}', ARRAY['{"a": 1}'::jsonb], '2024-03-10 02:30:00.000001Z', 'infinity', '-infinity')`)
+  await connect.create('source', {
+    'connector.class': 'postgres-source',
+    'database.hostname': '127.0.0.1',
+    'database.port': /:(\d+)\//.exec(postgres.url)![1]!,
+    'database.user': 'reader',
+    'database.password': databasePassword,
+    'database.dbname': 'shop',
+    'topic.prefix': 'db',
+    'table.include.list': 'src\\..*'
+  })
+})
+
+afterAll(async () => {
+  await Promise.all([cluster.dispose(), postgres.dispose()])
+  rmSync(root, { recursive: true })
+})
+
+async function exportAs(format: string, omitted: string): Promise<string> {
+  await connect.create(format, {
+    'connector.class': 'file-sink',
+    topics,
+    directory: root,
+    'local.shared': 'true',
+    format,
+    'file.max.records': '1',
+    transforms: 'row,omit',
+    'transforms.row.type': 'io.debezium.transforms.ExtractNewRecordState',
+    'transforms.omit.type': 'org.apache.kafka.connect.transforms.ReplaceField$Value',
+    'transforms.omit.exclude': omitted
+  })
+  const find = () => filesBelow(root).find((name) => name.endsWith(`.${format}`))
+  return join(root, await until(`the ${format} file exists`, find))
+}
+
+test('the database sink creates columns of the same types, with the same values', async () => {
+  await connect.create('copy', {
+    'connector.class': 'database-sink',
+    topics,
+    'connection.url': postgres.url,
+    'connection.user': 'sink',
+    'connection.password': databasePassword,
+    ...automatic,
+    ...upserts
+  })
+  const read = (table: string) =>
+    postgres.query(`SELECT pg_typeof(price)::text, (price + cash::numeric + ratio + prices[1])::text, prices::text,
+      documents[1]->>'a', placed::text, last_day::text, expires::text FROM ${table}`)
+  await until('the row is copied', () => postgres.query('SELECT 1 FROM db_src_orders').then(String, () => ''))
+  expect(await read('db_src_orders')).toEqual(await read('src.orders'))
+})
+
+test('Parquet has decimal columns', async () => {
+  const [file] = await readInPython([await exportAs('parquet', 'last_day,expires')])
+  expect(file).toMatchObject({
+    types: { price: 'decimal128(10, 2)', cash: 'decimal128(19, 2)', ratio: 'string' },
+    columns: { price: ['-0.01'], cash: ['12.50'], ratio: ['0.333'] }
+  })
+})
+
+test('CSV has numbers and times without apostrophes, and names infinite values', async () => {
+  expect(readFileSync(await exportAs('csv', 'prices,documents'), 'utf8').split('\r\n')[1]).toBe(
+    '1,-0.01,12.50,0.333,2024-03-10T02:30:00.000001Z,infinity,-infinity'
+  )
+})
