@@ -332,7 +332,7 @@ test('JSON lines keep all digits, and show logical types in readable form', asyn
 
 test('decimal strings of different scales share a decimal column, in which NaN is a bad record', async () => {
   const row = (precision: number, scale: number, price: string): Content => ({
-    schema: struct({ price: textDecimalSchema({ precision, scale }, true) }),
+    valueSchema: struct({ price: textDecimalSchema({ precision, scale }, true) }),
     value: [price]
   })
   const { parquet } = await readBoth(

@@ -387,6 +387,20 @@ describe('values', () => {
   })
 })
 
+test("keeps its idle connections despite the user's idle_session_timeout", async () => {
+  await sql("CREATE USER hasty SUPERUSER PASSWORD 'secret'; ALTER USER hasty SET idle_session_timeout = '200ms'")
+  const run = await start({ 'database.user': 'hasty', 'database.password': 'secret' }).streaming()
+  await sql("SELECT pg_sleep(0.5); INSERT INTO items VALUES (1, 'a')")
+  expect(await run.changes(1)).toEqual(['c 1,a'])
+})
+
+test('reads the rows of a table again after it was excluded and included', async () => {
+  await sql("CREATE TABLE other (id int PRIMARY KEY); INSERT INTO items VALUES (1, 'a')")
+  const excluding = start({ 'table.exclude.list': 'public.items' }, { offsets: await prepare() })
+  const offsets = await (await excluding.streaming()).stop()
+  expect(await start({}, { offsets }).changes(1)).toEqual(['r 1,a'])
+})
+
 describe('validation', () => {
   test('refuses to publish a table without a replica identity, and so does the task', async () => {
     await sql('CREATE TABLE keyless (n int)')
@@ -419,6 +433,24 @@ describe('validation', () => {
     expect(await validate(login)).toEqual([problem('database.user', 'SELECT privilege on public.items')])
     await sql('GRANT USAGE ON SCHEMA public TO reader; GRANT SELECT ON items TO reader')
     expect([await validate(login), await start(login).changes(1)]).toEqual([[], ['r 1,a']])
+  })
+
+  test('warns of rows that can share a topic and a key', async () => {
+    await sql(`CREATE TABLE "größe" (id int PRIMARY KEY); CREATE TABLE "grüße" (id int PRIMARY KEY);
+      CREATE TABLE ranks (id int PRIMARY KEY DEFERRABLE); ALTER TABLE ranks REPLICA IDENTITY FULL`)
+    expect(await validate()).toEqual([
+      warning('table.include.list', 'public.ranks is DEFERRABLE'),
+      warning('table.include.list', 'public.größe, public.grüße share a topic')
+    ])
+  })
+
+  test('asks for BYPASSRLS if a policy would hide rows', async () => {
+    await sql(`CREATE USER tenant REPLICATION PASSWORD 'secret'; CREATE PUBLICATION gregor_shop FOR TABLE items;
+      GRANT USAGE ON SCHEMA public TO tenant; GRANT SELECT ON items TO tenant; ALTER TABLE items ENABLE ROW LEVEL SECURITY`)
+    const login = { 'database.user': 'tenant', 'database.password': 'secret' }
+    expect(await validate(login)).toEqual([problem('database.user', 'BYPASSRLS')])
+    await sql('ALTER USER tenant BYPASSRLS')
+    expect(await validate(login)).toEqual([])
   })
 
   test('verifies the certificate and its name as the TLS mode says', async () => {

@@ -2,6 +2,7 @@ import { DataLossError, type SourceBatch, type TaskContext } from '../../kit/ind
 import { Catalog } from './catalog.ts'
 import { ChangeReader } from './changes.ts'
 import { openSession, type Session } from './io/session.ts'
+import { keyConflicts } from './key-conflicts.ts'
 import { Monitor } from './monitor.ts'
 import { offsetsOf, type Position } from './position.ts'
 import { abridged, planTables, publish, type TablePlan } from './publication.ts'
@@ -66,6 +67,7 @@ export class Capture {
     const plan = await planTables(database, this.#context.config)
     if (plan.problems[0]) throw new Error(plan.problems[0].message)
     this.#skippedTables = abridged(plan.skipped) || null
+    this.#context.report({ keyConflicts: keyConflicts(this.#context.config, plan.tables).join(' ') || null })
     return plan
   }
 

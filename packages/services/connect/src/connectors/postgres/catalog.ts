@@ -27,6 +27,9 @@ export interface Table extends TableName {
   readonly hasIdentity: boolean
   readonly isOwned: boolean
   readonly isReadable: boolean
+  /** Row-level security applies to the connector's user. */
+  readonly hasPolicies: boolean
+  readonly hasDeferrableKey: boolean
 }
 
 export const listTables = (database: Database): Promise<Table[]> =>
@@ -35,6 +38,8 @@ export const listTables = (database: Database): Promise<Table[]> =>
     `SELECT c.oid::int8, nspname AS schema, relname AS name, relkind = 'p' AS "isPartitioned",
        relispartition AS "isPartition", relpersistence = 'p' AS "isLogged", pg_has_role(relowner, 'USAGE') AS "isOwned",
        has_schema_privilege(n.oid, 'USAGE') AND has_any_column_privilege(c.oid, 'SELECT') AS "isReadable",
+       row_security_active(c.oid) AS "hasPolicies",
+       EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary AND NOT indimmediate) AS "hasDeferrableKey",
        ARRAY(SELECT relid::oid::int8 FROM (SELECT relid FROM pg_partition_tree(c.oid)
          UNION SELECT relid FROM pg_partition_ancestors(c.oid)) family WHERE relid <> c.oid) AS relatives,
        NOT EXISTS (

@@ -118,7 +118,7 @@ export async function planTables(database: Database, config: Config): Promise<Ta
   if (!publication && mode === 'all_tables' && unsafe.length > 0)
     refuse(
       'publication.autocreate.mode',
-      `Each of ${abridged(unsafe)} ${lacksIdentity}. To publish only the chosen tables, use the mode filtered.`
+      `${unsafe.length > 1 ? 'Each of ' : ''}${abridged(unsafe)} ${lacksIdentity}. To publish only the chosen tables, use the mode filtered.`
     )
   if (isFiltered && !isOurs && publication?.comment?.startsWith(commentStart))
     refuse(

@@ -27,6 +27,9 @@ export function filterOf(config: Config, level: keyof typeof filterLevels): (nam
       : !excluded.some((pattern) => pattern.test(name))
 }
 
+export const topicOf = (config: Config, table: TableName): string =>
+  `${config.string('topic.prefix')}.${fullName(table)}`.replaceAll(/[^\w.-]/g, '_')
+
 export interface TableName {
   readonly schema: string
   readonly name: string

@@ -2,7 +2,7 @@ import { type Config, type ConnectRecord, type Header, RecordError, type Schema,
 import { plainJson } from '../../values/index.ts'
 import { envelopeSchema, FORMAT_VERSION, type RowEvent } from './envelope.ts'
 import type { RowChange, Tuple } from './pgoutput.ts'
-import { filterOf, fullName, type TableName } from './settings.ts'
+import { filterOf, fullName, type TableName, topicOf } from './settings.ts'
 import type { ColumnType } from './types/column-type.ts'
 import { columnTypeOf, type PostgresType } from './types/lookup.ts'
 import { defaultOf, placeholderOf } from './types/substitutes.ts'
@@ -73,7 +73,7 @@ export class TableFormat {
         `The key column ${qualified({ name })} is generated, unpublished or of an unknown type. For an unknown type, set include.unknown.datatypes to true.`
       )
     })
-    const name = `${this.#prefix}.${fullName(shape)}`.replaceAll(/[^\w.-]/g, '_')
+    const name = topicOf(config, shape)
     const struct = (suffix: string, fields: readonly Field[], optional: boolean) =>
       ({
         type: 'struct',

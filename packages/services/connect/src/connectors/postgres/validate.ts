@@ -1,6 +1,7 @@
 import type { Config, ConnectorContext, Problem } from '../../kit/index.ts'
 import { Catalog, type Database, select } from './catalog.ts'
 import { openSession } from './io/session.ts'
+import { keyConflicts } from './key-conflicts.ts'
 import { abridged, planTables, type TablePlan } from './publication.ts'
 import { filterOf, fullName, slotNameOf, unmatchedPatterns } from './settings.ts'
 import { incompatibleSlot, readSlot } from './slot.ts'
@@ -111,8 +112,16 @@ function tableProblems(config: Config, { all, tables, skipped, problems: refusal
     problems.push(warning(key, `Some tables are not read. ${abridged(skipped)}.`))
   else if (tables.length + skipped.length + problems.length === 0)
     problems.push(warning(key, 'None of the existing tables is chosen.'))
+  problems.push(...keyConflicts(config, tables).map((message) => warning(key, message)))
+  if (['no_data', 'never'].includes(config.string('snapshot.mode'))) return problems
+  const restricted = tables.filter(({ hasPolicies }) => hasPolicies).map(fullName)
+  if (restricted.length > 0)
+    problems.push({
+      key: 'database.user',
+      message: `Row-level security would hide rows of ${abridged(restricted)} from the snapshot. Give the user the BYPASSRLS attribute.`
+    })
   const unreadable = tables.filter(({ isReadable }) => !isReadable).map(fullName)
-  if (unreadable.length > 0 && !['no_data', 'never'].includes(config.string('snapshot.mode')))
+  if (unreadable.length > 0)
     problems.push({
       key: 'database.user',
       message: `The snapshot needs the SELECT privilege on ${abridged(unreadable)}.`

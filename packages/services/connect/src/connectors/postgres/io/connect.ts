@@ -26,6 +26,9 @@ export interface PostgresLogin {
 const CONNECT_TIMEOUT_MS = 10_000
 const KEEPALIVE_DELAY_MS = 30_000
 const INVALID_AUTHORIZATION = '28000'
+/** A connector keeps idle connections. Older servers lack these settings, and would reject them in the login's options. */
+const DISABLE_TIMEOUTS = `SELECT set_config(name, '0', false) FROM pg_settings
+  WHERE name IN ('idle_session_timeout', 'transaction_timeout')`
 
 /** The library's own parsers lose digits and apply the process's time zone. */
 const textTypes = { getTypeParser: () => (text: string) => text }
@@ -71,6 +74,7 @@ async function open(address: string, login: PostgresLogin, ssl: ConnectionOption
   client.on('error', () => {})
   try {
     await client.connect()
+    await client.query(DISABLE_TIMEOUTS)
     return client
   } catch (error) {
     client.connection.stream.destroy()

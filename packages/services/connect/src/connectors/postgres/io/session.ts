@@ -69,8 +69,14 @@ export async function openSession(
   // Closing also interrupts a statement that is waiting for a lock.
   stopping.addEventListener('abort', close)
   if (stopping.aborted) close()
+  // After the connection is lost, the library's error no longer says why.
+  let whyLost: Error | undefined
+  client.once('error', (error) => (whyLost = error))
   return {
-    rows: async (text, values = []) => (await client.query({ text, values: [...values], rowMode: 'array' })).rows,
+    async rows(text, values = []) {
+      if (whyLost) throw new Error(`The connection to PostgreSQL was lost: ${whyLost.message}`, { cause: whyLost })
+      return (await client.query({ text, values: [...values], rowMode: 'array' })).rows
+    },
     replicate: (lsn) =>
       new Promise((resolve, reject) => {
         const options = `proto_version '1', publication_names '${quoted(publicationNameOf(config))}'`
