@@ -72,7 +72,7 @@ class Connector {
       const kill = onBatch?.(++batches)
       if (kill === 'before') return false
       this.records.push(...records)
-      this.letters.push(...context.rejected.splice(0).map(({ error }) => error.message))
+      this.letters.push(...context.rejected.splice(0).map(({ record, error }) => `${'place' in record && record.place}: ${error.message}`))
       for (const entry of offsets) {
         if (entry.offset === null) this.offsets.delete(entry.partition['file'])
         else this.offsets.set(entry.partition['file'], entry)
@@ -118,7 +118,7 @@ describe.each(names)('over %s', (name) => {
     }
     await expect(
       connector.run({ listings: 4, onBatch: (count) => (count === 1 ? replace() : undefined) })
-    ).rejects.toThrow('The file a was replaced after its first 2000 lines')
+    ).rejects.toThrow('The file was replaced after its first 2000 lines')
     expect(connector.values).toEqual(numbers(2000))
     await connector.run({ tolerates: true })
     expect([connector.values.slice(2000), connector.letters.length]).toEqual([numbers(6000, 10_000), 1])
@@ -142,7 +142,7 @@ test.each(['move', 'delete', 'leave'])(
         expect(connector.values).toEqual(numbers(4))
         expect(connector.letters).toEqual([
           expect.stringContaining('a: line 2 is not JSON'),
-          expect.stringContaining('The file b cannot be read')
+          expect.stringContaining('b: The file cannot be read')
         ])
         const left = mode === 'leave' ? ['a', 'b', 'c'] : ['b']
         expect([
@@ -204,6 +204,34 @@ test('a file that the server refuses to delete is not read again', async () => {
   }
 })
 
+test.each(['move', 'leave'])('with after.read=%s, a finished file that is touched is not read again', async (mode) => {
+  // The schema "int", and one block with one value.
+  const sync = 's'.repeat(16)
+  const avro = (value: number) => `Obj\u0001\u0002\u0016avro.schema\n"int"\0${sync}\u0002\u0002${String.fromCodePoint(2 * value)}${sync}`
+  for (const format of ['jsonl', 'avro']) {
+    const connector = new Connector({ 'after.read': mode, format })
+    const deliver = async (value: number, seconds: number) => {
+      connector.write('a', format === 'avro' ? avro(value) : `${value}\n`)
+      utimesSync(connector.path('a'), seconds, seconds)
+      await connector.run()
+    }
+    connector.write('processed', '')
+    await deliver(1, 1000)
+    utimesSync(connector.path('a'), 2000, 2000)
+    await connector.run()
+    expect(connector.records).toHaveLength(1)
+    await deliver(2, 3000)
+    expect(connector.records).toHaveLength(2)
+  }
+})
+
+test('the status shows that text above a header was skipped', async () => {
+  const connector = new Connector({ format: 'csv' })
+  connector.write('a', 'name,,,\nanna,a,b,c\nben,d,e,f\n')
+  await connector.run()
+  expect(connector.details['lastSkippedTitle']).toContain('a: line 2 is read as the header')
+})
+
 test('a move that fails is repeated, and never replaces an earlier file with the same name', async () => {
   const connector = new Connector()
   connector.write('processed', '')
@@ -219,7 +247,7 @@ test('a move that fails is repeated, and never replaces an earlier file with the
 test('a bad row stops the task with its file and line, and the corrected file is continued at that row', async () => {
   const connector = new Connector({ 'key.field': 'id' })
   connector.write('a', '{"id":1}\n{"di":2}\n')
-  await expect(connector.run()).rejects.toThrow('a: line 2: it has no field "id"')
+  await expect(connector.run()).rejects.toThrow('line 2 has no field "id"')
   connector.write('a', '{"id":1}\n{"id":2}\n{"id":3}\n')
   await connector.run()
   expect(connector.values).toEqual(['{"id":1}', '{"id":2}', '{"id":3}'])
@@ -241,7 +269,7 @@ test('a file that disappears before its end stops the task until it is back', as
   connector.write('a', lines(numbers(3000)))
   const hide = (): void => renameSync(connector.path('a'), connector.path('.a'))
   await expect(connector.run({ listings: 4, onBatch: (count) => (count === 1 ? hide() : undefined) })).rejects.toThrow(
-    'The file a disappeared'
+    'The file disappeared'
   )
   connector.write('a', readFileSync(connector.path('.a'), 'utf8'))
   await connector.run()

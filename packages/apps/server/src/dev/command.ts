@@ -16,6 +16,7 @@ export interface DevOptions {
   readonly rpcPort: number
   readonly adminPort: number
   readonly data: string
+  readonly fileRoots?: string
 }
 
 const colours = [36, 35, 33, 32, 34, 31]
@@ -47,6 +48,7 @@ export async function runDevCluster(options: DevOptions, print: (line: string) =
   }
   const cluster = await startLocalCluster({
     layout,
+    settings: options.fileRoots ? { 'connect.file.roots': absolutePaths(options.fileRoots) } : {},
     onLine: (id, line) => void printLog(id, line),
     // Node 20 spends 0.2 s reading the extra CA certificates on every start, and these brokers do not use TLS.
     environment: { GREGOR_LOG_FORMAT: 'json', NODE_EXTRA_CA_CERTS: undefined }
@@ -77,6 +79,9 @@ export async function runDevCluster(options: DevOptions, print: (line: string) =
   print(`Stopped. The data stays in ${shorten(layout.folder)}.`)
   return up ? 0 : 1
 }
+
+const absolutePaths = (list: string): string =>
+  list.split(',').filter((path) => path.trim() !== '').map((path) => resolve(path.trim())).join(',')
 
 async function takenPorts(layout: LocalClusterLayout): Promise<string[]> {
   const uses: [(broker: LocalBrokerLayout) => number, string, string][] = [

@@ -1,4 +1,5 @@
 import { adminPort } from '@gregor/admin'
+import { quorumState } from '@gregor/admin/brokers'
 import { type HostPort, within } from '@gregor/base'
 import type { HttpNode, Part } from '@gregor/http'
 import type { ConnectorJob } from '../config/index.ts'
@@ -10,7 +11,9 @@ import { type ResolvedConfig, resolveSecrets } from './resolve-secrets.ts'
 /** A broker that has just failed must not delay the start of its connectors elsewhere for longer than this. */
 const LOOKUP_MS = 500
 
-/** The last known admin port of each other broker. The metadata does not contain them. */
+const DEFAULT_ADMIN_PORT = 9644
+
+/** The last known admin port of each other node. The metadata does not contain them. */
 const adminPorts: Part<Map<number, number>> = { open: () => new Map() }
 
 export const resolveOn = (node: HttpNode, config: ConnectorJob['config']): Promise<ResolvedConfig> =>
@@ -30,11 +33,16 @@ async function safetyOf(node: HttpNode): Promise<SafetySettings> {
     const ports = [...httpPorts, known.get(id) ?? -1]
     return [...own, ...own.flatMap(({ host }) => ports.map((port) => ({ host, port })))]
   })
+  // Only the active controller reports its admin port, so the others are assumed to use one of the known ports.
+  const usual = [DEFAULT_ADMIN_PORT, values['admin.port'] ?? -1, ...known.values()]
+  const ofControllers = [...quorumMembers.values()]
+    .filter(({ nodeId }) => !brokers.has(nodeId))
+    .flatMap(({ host }) => usual.map((port) => ({ host, port })))
   const onThisHost = node.local.ports.map((port) => ({ host: '', port }))
   return {
     allowedHosts: values['connect.allowed.hosts'],
     isLoopbackOnly: node.local.isLoopbackOnly,
-    clusterAddresses: [...onThisHost, ...ofBrokers, ...quorumMembers.values()]
+    clusterAddresses: [...onThisHost, ...ofBrokers, ...ofControllers, ...quorumMembers.values()]
       .filter(({ port }) => port > 0)
       .map(({ host, port }) => ({ host, port })),
     fileRoots: values['connect.file.roots'],
@@ -48,7 +56,12 @@ async function otherAdminPorts(node: HttpNode): Promise<ReadonlyMap<number, numb
   const lookups = [...node.metadata.image.brokers.values()]
     .filter(({ id, fenced }) => id !== node.nodeId && !fenced)
     .map(async ({ id }) => known.set(id, (await adminPort(session.cluster, id)) ?? -1))
-  await within(node.scheduler, LOOKUP_MS, Promise.allSettled(lookups))
+  const ofController = async (): Promise<void> => {
+    const { brokers, quorumMembers } = node.metadata.image
+    if ([...quorumMembers.keys()].every((id) => brokers.has(id))) return
+    for (const { id, adminPort: port } of (await quorumState(session.cluster)).members) if (port !== null) known.set(id, port)
+  }
+  await within(node.scheduler, LOOKUP_MS, Promise.allSettled([...lookups, ofController()]))
   session.close()
   return known
 }

@@ -1,6 +1,6 @@
 import type { ClientContext, ConsumerRecord, TopicPartition } from '@gregor/client'
 import type { Config, ConfigKey, Problem } from './config.ts'
-import type { ConnectRecord, KafkaOffset, SinkRecord } from './data.ts'
+import type { ConnectRecord, Header, KafkaOffset, SinkRecord } from './data.ts'
 
 interface PluginBase {
   /** The value of `connector.class`: a short name, or the class name of the connector whose keys and defaults apply. */
@@ -61,7 +61,7 @@ export interface TaskContext extends ConnectorContext {
 }
 
 /** A sink's record, or input that a source cannot parse, with its place, such as `orders.csv, line 7`. */
-export type RejectedRecord = SinkRecord | { readonly place: string; readonly bytes: Uint8Array }
+export type RejectedRecord = SinkRecord | { readonly place: string; readonly bytes: Uint8Array; readonly headers?: readonly Header[] }
 
 interface Program {
   /** Connects to the other system and checks permissions and settings. It changes nothing. */

@@ -12,7 +12,7 @@ export async function allowedPath(path: string, settings: SafetySettings, resolv
   const { fileRoots, closedDirectories } = settings
   if (fileRoots.length === 0)
     throw new Error(
-      `Connectors cannot use local files such as ${path}, because connect.file.roots is empty. Set it on the brokers to the directories that connectors may use.`
+      `Connectors cannot use local files such as ${path}, because connect.file.roots is empty. Add a line such as connect.file.roots=/srv/files to each broker's properties file, and restart the brokers. With \`gregor dev\` or \`npm start\`, set the environment variable GREGOR_FILE_ROOTS instead.`
     )
   const real = await resolveLinks(resolve(fileRoots[0]!, path))
   const isInAny = async (directories: readonly string[]): Promise<boolean> =>

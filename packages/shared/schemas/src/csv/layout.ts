@@ -47,7 +47,7 @@ export function layoutOf(
   // A title may contain stray quotes, because it was not necessarily written by a CSV writer.
   const rows = texts.map((row) => {
     const cells = row.text.startsWith('# ') ? undefined : cellsOf(row, separator)
-    return { ...row, cells: cells ?? [row.text] }
+    return { ...row, cells: cells ?? [row.text], isSplit: cells !== undefined }
   })
   const filled = rows.filter(({ cells }) => filledCount(cells) > 0)
   if (filled.length === 0) return undefined
@@ -64,7 +64,7 @@ export function layoutOf(
   )[0]!
   checkHeader(
     header,
-    filled.filter((row) => row.line > line),
+    filled.filter((row) => row.line > line && row.isSplit),
     byNames !== undefined
   )
   return { separator, names: header.cells, headerLine: line, hasTitle: filled[0]!.line < line }

@@ -8,7 +8,7 @@ export async function openReader(config: Config): Promise<FileReader> {
   const blockBytesMax = config.number('block.max.bytes')
   if (format === 'avro') return (await import('../../formats/read/avro.ts')).avroReader(blockBytesMax)
   if (format === 'parquet') return (await import('../../formats/read/parquet/reader.ts')).parquetReader(blockBytesMax)
-  const text = { encoding: config.string('file.encoding'), lineBytesMax: config.number('line.max.bytes') }
+  const text = { encoding: config.optional('file.encoding') || undefined, lineBytesMax: config.number('line.max.bytes') }
   if (format === 'jsonl') return (await import('../../formats/read/json-lines.ts')).jsonLinesReader(text)
   const types = parseColumnTypes(config.list('csv.column.types'))
   if (!types.ok) throw new Error(`csv.column.types has the malformed item ${types.error}.`)
@@ -21,6 +21,7 @@ export async function openReader(config: Config): Promise<FileReader> {
     ...text,
     types: types.value,
     decimalMark: (config.optional('csv.decimal.mark') || undefined) as 'point' | 'comma' | undefined,
+    dateOrder: (config.optional('csv.date.order') || undefined) as 'dmy' | 'mdy' | undefined,
     ...(separator && { separator: separator.replace(/^(?:tab|\\t)$/i, '\t') }),
     ...(headerLine && { headerLine: Number(headerLine) }),
     ...(columns.length > 0 && { columns })

@@ -1,5 +1,5 @@
 import { compilePattern } from '@gregor/base'
-import { parseColumnTypes, typeNames } from '../../formats/read/csv/column-types.ts'
+import { hasDate, parseColumnTypes, typeNames } from '../../formats/read/csv/column-types.ts'
 import type { Config, ConfigKey, Plugin, Problem } from '../../kit/index.ts'
 import { brokerOfTransport, checkTransport, isSafePath, transportKeys } from '../../transports/index.ts'
 
@@ -54,8 +54,7 @@ const keys: readonly ConfigKey[] = [
     {
       name: 'file.encoding',
       type: 'STRING',
-      default: 'utf-8',
-      doc: 'The encoding of text files that have no byte order mark, such as `windows-1252`.'
+      doc: 'The encoding of text files that have no byte order mark, such as `windows-1252`. By default, it is UTF-8 unless another encoding is unmistakable.'
     },
     {
       name: 'line.max.bytes',
@@ -95,7 +94,13 @@ const keys: readonly ConfigKey[] = [
       name: 'csv.decimal.mark',
       type: 'STRING',
       choices: ['point', 'comma'],
-      doc: 'The decimal mark of typed columns. By default, it is detected in each file.'
+      doc: 'The decimal mark of numbers. By default, it is detected in each file. With `point`, columns without a type are never changed.'
+    },
+    {
+      name: 'csv.date.order',
+      type: 'STRING',
+      choices: ['dmy', 'mdy'],
+      doc: 'Whether the day or the month comes first in typed dates that end with the year, such as 01/02/2026.'
     }
   ])
 ]
@@ -131,7 +136,7 @@ function check(config: Config): Problem[] {
     report('move.directory', 'Expected a relative path inside the directory, such as processed.')
   if (isSet('move.directory') && config.string('after.read') !== 'move')
     report('move.directory', 'move.directory has no effect unless after.read=move.')
-  if (!isEncoding(config.string('file.encoding')))
+  if (isSet('file.encoding') && !isEncoding(config.string('file.encoding')))
     report('file.encoding', 'Expected an encoding such as utf-8, windows-1252 or utf-16le.')
   if (isSet('csv.separator') && !/^(?:tab|\\t|[^"\p{L}\p{N}])$/iu.test(config.string('csv.separator')))
     report('csv.separator', 'Expected one punctuation character, or tab.')
@@ -144,10 +149,8 @@ function check(config: Config): Problem[] {
       `Expected each column once, as NAME:TYPE, but found ${JSON.stringify(types.error)}. The types are ${typeNames.join(', ')}.`
     )
   else if (
-    isSet('csv.decimal.mark') &&
-    ![...types.value.values()].some(({ kind }) => kind === 'number' || kind === 'integer')
-  )
-    report('csv.decimal.mark', 'csv.decimal.mark has no effect unless csv.column.types declares a column of numbers.')
+isSet('csv.date.order') && ![...types.value.values()].some(hasDate))
+    report('csv.date.order', 'csv.date.order has no effect unless csv.column.types declares a date or a timestamp.')
   return problems
 }
 

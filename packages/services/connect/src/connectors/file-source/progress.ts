@@ -5,6 +5,8 @@ import type { FileVersion } from '../../transports/index.ts'
 /** How far one version of a file has been read. A `failed` file has a dead letter, and waits until it changes. */
 export interface Progress extends FileVersion, Position {
   readonly state: 'reading' | 'done' | 'failed'
+  /** The CRC-32 of a finished binary file that stays in the directory. It shows whether a new time means new content. */
+  readonly fileChecksum?: number
 }
 
 export const isSameVersion = (a: FileVersion | undefined, b: FileVersion): boolean =>

@@ -1,8 +1,8 @@
 import { type FileReader, type FileRow, fileStart, type Position, UnreadableFile } from '../../formats/read/reader.ts'
-import { type ConnectRecord, DataLossError, RecordError, type TaskContext } from '../../kit/index.ts'
+import { type ConnectRecord, DataLossError, RecordError, type RejectedRecord, type TaskContext } from '../../kit/index.ts'
 import type { FileEntry, Transport } from '../../transports/index.ts'
 import { isSameVersion, type Progress } from './progress.ts'
-import { recordMaker } from './records.ts'
+import { headersOf, recordMaker } from './records.ts'
 import { FileChanged, StableFile } from './stable-file.ts'
 
 export interface Step {
@@ -16,7 +16,7 @@ export interface Reading {
   readonly reader: FileReader
 }
 
-export const noBytes = new Uint8Array()
+export const wholeFile = (name: string): RejectedRecord => ({ place: name, bytes: new Uint8Array(), headers: headersOf(name) })
 
 /** Yields the records of a file. If the file changes, it ends early, and the caller waits until the file is stable. */
 export async function* readFile(
@@ -33,6 +33,11 @@ export async function* readFile(
     progress: { ...position, size, modifiedMs, state }
   })
 
+  const onTitle = (line: number): void =>
+    context.report({
+      lastSkippedTitle: `${name}: line ${line} is read as the header. If the text above it is not a title, set csv.header.line.`
+    })
+
   async function* stepsOf(rows: readonly FileRow[]): AsyncGenerator<Step> {
     let records: ConnectRecord[] = []
     for (const row of rows) {
@@ -40,13 +45,8 @@ export async function* readFile(
       if ('problem' in record) {
         if (records.length > 0) yield step(records, 'reading')
         records = []
-        const place = `${name}, line ${row.line}`
-        await context.reject(
-          { place, bytes: record.bytes },
-          new RecordError(
-            `${name}: ${record.problem.startsWith('line ') ? '' : `line ${row.line}: `}${record.problem}.`
-          )
-        )
+        const rejected = { place: name, bytes: record.bytes, headers: headersOf(name, row.line) }
+        await context.reject(rejected, new RecordError(`${record.problem}.`))
       } else records.push(record)
       position = row.next
       if ('problem' in record) yield step([], 'reading')
@@ -55,8 +55,13 @@ export async function* readFile(
   }
 
   try {
+    if (earlier?.fileChecksum !== undefined && earlier.size === size && earlier.fileChecksum === (await file.checksum())) {
+      await file.check()
+      yield { records: [], progress: { ...earlier, modifiedMs } }
+      return
+    }
     if (earlier !== undefined) position = await startOf(context, file, entry, earlier)
-    for await (const rows of reader(file, position)) {
+    for await (const rows of reader(file, position, onTitle)) {
       if (context.stopping.aborted) return
       if (rows.length === 0) continue
       await file.check()
@@ -71,8 +76,8 @@ export async function* readFile(
     if (!(error instanceof UnreadableFile)) throw error
     const rest = position.line > 0 ? ` after line ${position.line}` : ''
     await context.reject(
-      { place: name, bytes: noBytes },
-      new RecordError(`The file ${name} cannot be read${rest}: ${error.message}.`)
+      wholeFile(name),
+      new RecordError(`The file cannot be read${rest}: ${error.message}.`)
     )
     yield step([], 'failed')
   }
@@ -80,17 +85,14 @@ export async function* readFile(
 
 async function startOf(context: TaskContext, file: StableFile, entry: FileEntry, earlier: Progress): Promise<Position> {
   if (isSameVersion(earlier, entry)) return earlier
-  // If finished files are removed, the same content under the same name is a new delivery.
-  const isDelivery =
-    earlier.state === 'done' && earlier.size === entry.size && context.config.string('after.read') !== 'leave'
-  if (isDelivery || earlier.line === 0) return fileStart
+  if (earlier.line === 0) return fileStart
   if (await file.continues(earlier)) return earlier
   if (earlier.state !== 'reading') return fileStart
   await file.check()
   await context.reject(
-    { place: entry.name, bytes: noBytes },
+    wholeFile(entry.name),
     new DataLossError(
-      `The file ${entry.name} was replaced after its first ${earlier.line} lines had been read, so the rest of the earlier file is lost. To read the new file from its start, stop the connector and remove the offset of that file.`
+      `The file was replaced after its first ${earlier.line} lines had been read, so the rest of the earlier file is lost. To read the new file from its start, stop the connector and remove the offset of that file.`
     )
   )
   return fileStart

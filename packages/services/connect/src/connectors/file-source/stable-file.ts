@@ -35,11 +35,16 @@ export class StableFile implements InputFile {
     if (!isSameVersion(await this.#transport.stat(this.#entry.name), this.#entry)) throw new FileChanged()
   }
 
+  async checksum(end = this.size): Promise<number> {
+    let checksum = 0
+    for await (const chunk of this.read(0, end)) checksum = crc32(chunk, checksum)
+    return checksum
+  }
+
   /** Whether this text file starts with the whole lines that an earlier version had before `position`. */
   async continues({ byte, checksum }: Position): Promise<boolean> {
     if (checksum === undefined || byte > this.size) return false
-    let actual = 0
-    for await (const chunk of this.read(0, byte)) actual = crc32(chunk, actual)
+    const actual = await this.checksum(byte)
     if (actual !== checksum || byte === this.size) return actual === checksum
     // The last line of the earlier version may have been incomplete. In UTF-16, a line break also has a zero byte.
     const around = await bytesOf(this.read(Math.max(0, byte - 2), Math.min(this.size, byte + 2)))

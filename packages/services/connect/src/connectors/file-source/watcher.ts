@@ -2,7 +2,8 @@ import { asError, compilePattern, type Pattern } from '@gregor/base'
 import { DataLossError, type SourceBatch, type SourceOffset } from '../../kit/index.ts'
 import type { FileEntry } from '../../transports/index.ts'
 import { isSameVersion, offsetOf, type Progress, progressOf } from './progress.ts'
-import { noBytes, type Reading, readFile } from './read-file.ts'
+import { type Reading, readFile, wholeFile } from './read-file.ts'
+import { StableFile } from './stable-file.ts'
 
 /** The names under which editors, browsers and transfer programs write a file before they rename it. */
 const unfinishedName = /^\.|^~\$|\.(?:tmp|part|filepart|partial|crdownload)$/i
@@ -88,11 +89,14 @@ export class Watcher {
 
   /** A file that cannot be removed keeps its position, so it is not read again. The next listing tries again. */
   async *#cleanUp(files: readonly FileEntry[]): AsyncGenerator<SourceBatch> {
-    if (this.#afterRead === 'leave') return
     const { context, transport } = this.#reading
     const offsets: SourceOffset[] = []
     for (const file of files.filter((other) => this.#stateOf(other) === 'done')) {
       if (context.stopping.aborted) break
+      if (this.#afterRead === 'leave') {
+        offsets.push(...(await this.#noteContent(file)))
+        continue
+      }
       try {
         if (!isSameVersion(await transport.stat(file.name), file)) continue
         await (this.#afterRead === 'delete' ? transport.remove(file.name) : this.#move(file))
@@ -102,9 +106,24 @@ export class Watcher {
         this.#cleanUpError = `${file.name} was read, but cannot be removed: ${asError(error).message}`
         // If the server is down, every further file would wait for the timeout.
         await transport.stat(file.name)
+        offsets.push(...(await this.#noteContent(file)))
       }
     }
     if (offsets.length > 0) yield { records: [], offsets }
+  }
+
+  /** The position in a text file has a checksum already. If this read fails, the next listing tries again. */
+  async #noteContent(entry: FileEntry): Promise<SourceOffset[]> {
+    const progress = this.#progress.get(entry.name)!
+    if (progress.line === 0 || (progress.checksum ?? progress.fileChecksum) !== undefined) return []
+    const file = new StableFile(this.#reading.transport, entry)
+    try {
+      const fileChecksum = await file.checksum()
+      await file.check()
+      return [this.#set(entry.name, { ...progress, fileChecksum })]
+    } catch {
+      return []
+    }
   }
 
   /** An earlier file with the same name is never replaced. */
@@ -129,9 +148,9 @@ export class Watcher {
         // A program that replaces a file may delete it first.
         if (!earlier.has(name)) continue
         await context.reject(
-          { place: name, bytes: noBytes },
+          wholeFile(name),
           new DataLossError(
-            `The file ${name} disappeared after its first ${line} lines had been read. Put it back, or stop the connector and remove the offset of that file to continue without the rest.`
+            `The file disappeared after its first ${line} lines had been read. Put it back, or stop the connector and remove the offset of that file to continue without the rest.`
           )
         )
       } else if (this.#afterRead === 'leave' && nowMs - sinceMs < FORGET_AFTER_MS) continue

@@ -1,12 +1,13 @@
 import { isUtf8 } from 'node:buffer'
 import { crc32 } from 'node:zlib'
-import { containerOf, unmarkedUtf16, wordInWindows1252 } from '@gregor/client'
+import { wordInWindows1252 } from '@gregor/client'
 import { bytesOf, ByteStream } from './byte-stream.ts'
-import { GROUP_ROWS, type InputFile, type Position, UnreadableFile } from './reader.ts'
+import { encodingOf, isPlainlyUtf8, isPlainlyWindows1252 } from './encodings.ts'
+import { GROUP_ROWS, type InputFile, type Position } from './reader.ts'
 
 export interface TextOptions {
-  /** The encoding of files that have no byte order mark, as `TextDecoder` names it. */
-  readonly encoding: string
+  /** The encoding of files that have no byte order mark, as `TextDecoder` names it. Undefined to detect it. */
+  readonly encoding: string | undefined
   readonly lineBytesMax: number
 }
 
@@ -19,7 +20,6 @@ export interface Line {
   readonly next: Position
 }
 
-const marks = { efbbbf: 'utf-8', fffe: 'utf-16le', feff: 'utf-16be' }
 const HEAD_BYTES = 32
 const CUT_LINE_BYTES = 1000
 
@@ -40,27 +40,11 @@ export async function* linesOf(file: InputFile, from: Position, options: TextOpt
 
 const headOf = (file: InputFile): Promise<Buffer> => bytesOf(file.read(0, Math.min(HEAD_BYTES, file.size)))
 
-function encodingOf(head: Buffer, configured: string): string {
-  const hex = head.toString('hex', 0, 8)
-  if (/^(?:fffe0000|0000feff)/.test(hex)) throw new UnreadableFile('it is encoded in UTF-32; save it as UTF-8')
-  const marked = Object.entries(marks).find(([mark]) => hex.startsWith(mark))
-  if (marked !== undefined) return marked[1]
-  const container = containerOf(head)
-  if (container !== undefined)
-    throw new UnreadableFile(
-      `it is ${container.name}; ${container.isWorkbook ? 'save the sheet as "CSV UTF-8"' : 'decompress it'}`
-    )
-  const binary = hex.startsWith('4f626a01') ? 'avro' : hex.startsWith('5041523115') ? 'parquet' : undefined
-  if (binary !== undefined) throw new UnreadableFile(`it is not text; read it with format=${binary}`)
-  const { encoding } = new TextDecoder(configured)
-  const utf16 = unmarkedUtf16(head) ?? encoding
-  if (utf16 === encoding) return encoding
-  throw new UnreadableFile(`it looks like UTF-16 without a byte order mark; if it is, set file.encoding=${utf16}`)
-}
-
 /** Finds line breaks before it decodes, so that every line has an exact position and a bad byte affects only its line. */
 class LineSplitter {
   readonly #encoding: string
+  readonly #isDetected: boolean
+  readonly #isCodePage: boolean
   readonly #decoder: InstanceType<typeof TextDecoder>
   readonly #unitBytes: number
   readonly #bytesMax: number
@@ -71,10 +55,12 @@ class LineSplitter {
   #line: number
   #checksum: number
 
-  constructor(encoding: string, bytesMax: number, { byte, line, checksum = 0 }: Position) {
-    this.#encoding = encoding
-    this.#decoder = new TextDecoder(encoding)
-    this.#unitBytes = encoding.startsWith('utf-16') ? 2 : 1
+  constructor(encoding: string | undefined, bytesMax: number, { byte, line, checksum = 0 }: Position) {
+    this.#encoding = encoding ?? 'utf-8'
+    this.#isDetected = encoding === undefined
+    this.#isCodePage = /^(?:windows-125|iso-8859|macintosh)/.test(this.#encoding)
+    this.#decoder = new TextDecoder(encoding ?? 'windows-1252')
+    this.#unitBytes = this.#encoding.startsWith('utf-16') ? 2 : 1
     this.#bytesMax = bytesMax
     this.#byte = byte
     this.#line = line
@@ -133,8 +119,9 @@ class LineSplitter {
         next
       }
     const decoded = this.#decode(bytes, length)
-    // Concatenated files have a byte order mark at the start of each file.
-    const text = decoded.startsWith('\ufeff') ? decoded.slice(1) : decoded
+    // Concatenated files have a byte order mark at the start of each file, and DOS programs end a file with Ctrl-Z.
+    const isEnd = length === bytes.length && decoded.endsWith('\u001a')
+    const text = decoded.slice(decoded.startsWith('\ufeff') ? 1 : 0, isEnd ? -1 : undefined)
     return {
       line,
       text,
@@ -145,7 +132,11 @@ class LineSplitter {
   }
 
   #decode(bytes: Buffer, length: number): string {
-    if (this.#encoding === 'utf-8') return bytes.toString('utf8', 0, length)
+    if (this.#encoding === 'utf-8') {
+      const text = bytes.toString('utf8', 0, length)
+      if (!this.#isDetected || !text.includes('\ufffd') || !isPlainlyWindows1252(bytes)) return text
+    }
+    if (this.#isCodePage && isPlainlyUtf8(bytes)) return bytes.toString('utf8', 0, length)
     // Without `stream`, some versions of Node decode Windows-1252 as ISO 8859-1.
     return this.#decoder.decode(bytes.subarray(0, length), { stream: true }) + this.#decoder.decode()
   }

@@ -55,6 +55,7 @@ async function read(source: Source, parts: TaskParts, queue: BatchQueue): Promis
       from: input.place,
       key: null,
       value: input.bytes,
+      headers: input.headers ?? [],
       stage: 'TASK_POLL',
       error
     })) {

@@ -22,7 +22,7 @@ test.each<[Record<string, string>, string[]]>([
   [{ ...local, 'file.encoding': 'ansi' }, ['file.encoding']],
   [{ ...local, 'csv.separator': '\t' }, ['csv.separator']],
   [{ ...local, 'csv.column.types': 'a:money' }, ['csv.column.types']],
-  [{ ...local, 'csv.decimal.mark': 'comma' }, ['csv.decimal.mark']],
+  [{ ...local, 'csv.date.order': 'dmy' }, ['csv.date.order']],
   [{ ...sftp, 'sftp.host.key.fingerprint': 'MD5:aa:bb' }, ['sftp.host.key.fingerprint']],
   [{ ...sftp, transport: 'ftp', directory: 'a\r\nDELE b' }, ['directory']]
 ])('%j has problems with the keys %j', (given, keys) => {

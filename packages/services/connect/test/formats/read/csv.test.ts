@@ -27,7 +27,9 @@ describe.each<[string, string | Buffer, Record<string, string>?]>([
   ['a byte order mark', `\ufeff${clean}`, { 'file.encoding': 'windows-1252' }],
   ['UTF-16LE', utf16(`\ufeff${clean.replaceAll('\n', '\r\n')}`)],
   ['UTF-16BE', utf16(`\ufeff${clean}`).swap16()],
-  ['UTF-16 without a mark', utf16(clean), { 'file.encoding': 'utf-16le' }],
+  ['UTF-16 without a mark', utf16(clean)],
+  ['UTF-16BE without a mark', utf16(clean).swap16()],
+  ['Ctrl-Z at its end', `${clean}\u001a`],
   ['a sep= line', `sep=;\n${semicolons}`],
   ['a title', `Orders of May\n\n${clean}`],
   ['a padded title', `Orders;;\n${semicolons}`],
@@ -53,16 +55,54 @@ describe.each<[string, string | Buffer, Record<string, string>?]>([
   })
 })
 
-test('Windows-1252 is read if it is configured, and is otherwise named as the likely cause', async () => {
-  const content = Buffer.from('name,unit\nM\u00fcller,\u0080\n', 'latin1')
-  expect(await textsOf(content, { 'file.encoding': 'windows-1252' })).toEqual(['{"name":"Müller","unit":"€"}'])
+test('Windows-1252 is read if it is configured or unmistakable, and is otherwise named as the likely cause', async () => {
+  const content = Buffer.from('Größe,unit\nMüller,\u0080\nMichèle,x\nÄé,x\n', 'latin1')
+  expect((await textsOf(content, { 'file.encoding': 'windows-1252' }))[1]).toBe('{"Größe":"Michèle","unit":"x"}')
   expect(await textsOf(content)).toEqual([
-    containing('if "Müller" is spelled correctly, set file.encoding=windows-1252')
+    '{"Größe":"Müller","unit":"€"}',
+    containing('if "Michèle" is spelled correctly, set file.encoding=windows-1252'),
+    containing('line 4 is not UTF-8')
+  ])
+  expect(await textsOf(content, { 'file.encoding': 'utf-8' })).toEqual([containing('line 1 is not UTF-8')])
+})
+
+test('with a code page as file.encoding, UTF-8 is still read as UTF-8', async () => {
+  const content = Buffer.concat([Buffer.from('a,b\nGröße,Привет\n'), Buffer.from('Spaß\u0093,CAFÉ\u0092S\n', 'latin1')])
+  expect(await textsOf(content, { 'file.encoding': 'windows-1252' })).toEqual([
+    '{"a":"Größe","b":"Привет"}',
+    '{"a":"Spaß“","b":"CAFÉ’S"}'
   ])
 })
 
+test.each<[string, string[], Record<string, string>?]>([
+  ['1.234,50|7|-0,5', ['1234.50', '7', '-0.5']],
+  ['12,50|3,25', ['12.50', '3.25']],
+  ['1,2|3,4', ['1.2', '3.4'], { 'csv.decimal.mark': 'comma' }],
+  ['1,2|3,4', ['1,2', '3,4'], { 'csv.decimal.mark': 'point' }],
+  ['0,5|3,4', ['0,5', '3,4'], { 'csv.column.types': 'b:string' }],
+  ['0,5|1,2,3', ['0,5', '1,2,3']],
+  ['1.234|007', ['1.234', '007']]
+])('a column without a type that has %s gives %j', async (cells, values, given = {}) => {
+  const content = `a;b\nx;${cells.replaceAll('|', '\nx;')}\n`
+  expect(await textsOf(content, given)).toEqual(values.map((b) => JSON.stringify({ a: 'x', b })))
+})
+
+test('a date that ends with the year is read if its order is known', async () => {
+  const given = { 'csv.column.types': 'day:date,at:timestamp' }
+  const content = 'day;at\n01.02.2026;1.2.2026 9:30\n01/02/2026;\n'
+  expect(await textsOf(content, given)).toEqual([
+    '{"day":"2026-02-01","at":"2026-02-01T09:30:00Z"}',
+    containing('set csv.date.order=dmy')
+  ])
+  expect((await textsOf(content, { ...given, 'csv.date.order': 'mdy' }))[1]).toBe('{"day":"2026-01-02","at":null}')
+})
+
+test('a stray quote in the first row is not mistaken for a second header', async () => {
+  expect(await textsOf('id,name\n1,5" disk\n2,b\n')).toEqual([containing('line 2 has a quote'), '{"id":"2","name":"b"}'])
+})
+
 test('a byte that is not UTF-8 rejects only its row, also late in a large file', async () => {
-  const texts = await textsOf(Buffer.from(`a,b\n${`x,${'y'.repeat(200)}\n`.repeat(3000)}caf\u00e9,z\nx,y\n`, 'latin1'))
+  const texts = await textsOf(Buffer.from(`a,b\n${`x,${'y'.repeat(200)}\n`.repeat(3000)}cr\u00e8me,z\nx,y\n`, 'latin1'))
   expect(texts.slice(3000)).toEqual([containing('line 3002 is not UTF-8'), '{"a":"x","b":"y"}'])
 })
 
@@ -70,8 +110,8 @@ test.each<[string, string | Buffer, string]>([
   ['duplicate column names', 'a,b,a\n1,2,3\n', 'has the column "a" twice'],
   ['no header', '1,2,3\n4,5,6\n', 'name the columns with csv.columns'],
   ['an ambiguous separator', 'a,b;c\nd,e;f\n', 'choose one with csv.separator'],
-  ['a header that is not UTF-8', Buffer.from('Gr\u00f6\u00dfe,b\nx,y\n', 'latin1'), 'line 1 is not UTF-8'],
-  ['UTF-16 without a mark', utf16('a,b\nx,y\n'), 'set file.encoding=utf-16le'],
+  ['a header that is not UTF-8', Buffer.from('Ann\u00e9e pi\u00e8ce,b\nx,y\n', 'latin1'), 'line 1 is not UTF-8'],
+  ['commas that may be decimal', 'a;b\nx;1,2\nx;3,4\n', 'set csv.decimal.mark=comma'],
   ['the format of a workbook', 'PK\u0003\u0004rest', 'save the sheet as "CSV UTF-8"']
 ])('a file with %s is unreadable, and the message names the cause', async (_form, content, cause) => {
   const texts = await textsOf(content)
@@ -115,7 +155,7 @@ test('a row of totals is rejected only at the end of the file', async () => {
 
 test('a number with two readings is rejected until the decimal mark is known', async () => {
   const content = 'name;amount\na;1.230\n'
-  expect(await textsOf(content, typed)).toEqual([containing('could be 1.230 or 1230; set csv.decimal.mark to point')])
+  expect(await textsOf(content, typed)).toEqual([containing('could be 1.230 or 1230; set csv.decimal.mark=point or csv.decimal.mark=comma')])
   expect(await textsOf(content, { ...typed, 'csv.decimal.mark': 'comma' })).toEqual(['{"name":"a","amount":1230.00}'])
 })
 
@@ -138,7 +178,7 @@ test('typed columns are matched loosely by name, and keep all digits', async () 
       /^\{"order_id":9007199254740993,"ok":true,"rate":0.5,"day":"2026-01-31","at":"2026-01-31T13:30:00Z?","time":"09:05:00"\}$/
     ),
     containing('does not fit in 64 bits'),
-    containing('is not a date in the form 2026-01-31')
+    containing('set csv.date.order')
   ])
   expect(await textsOf('a,b\nx,y\n', given)).toEqual([containing('it has no column "order_id"')])
 })

@@ -44,6 +44,8 @@ const simpleTypes = new Map<string, ColumnType>([
   ]
 ])
 
+export const hasDate = ({ kind }: ColumnType): boolean => kind === 'date' || kind === 'timestamp-millis'
+
 export const stringType = simpleTypes.get('string')!
 export const typeNames = [...simpleTypes.keys(), 'decimal(SCALE)']
 

@@ -7,9 +7,10 @@ import { type CsvOptions, tableOf } from './table.ts'
 const SAMPLE_BYTES = 1 << 20
 
 export const csvReader = (options: CsvOptions): FileReader =>
-  async function* (file, from) {
+  async function* (file, from, onTitle) {
     const table = tableOf(await sampleOf(file, options), options, from.decimalMark)
     if (table === undefined) return
+    if (table.layout.hasTitle === true) onTitle?.(table.layout.headerLine)
     let held: Line[] = []
     for await (const lines of rowsOf(file, from, table.layout.headerLine + 1, options)) {
       const converted = table.convert([...held, ...lines], false)

@@ -1,3 +1,4 @@
+import { ok } from '@gregor/base'
 import {
   cellJson,
   cellProblem,
@@ -21,11 +22,13 @@ import type { ValueOutline } from '@gregor/schemas/engine'
 import type { StructSchema, Value } from '../../../kit/index.ts'
 import type { Line, TextOptions } from '../lines.ts'
 import { type FileRow, UnreadableFile } from '../reader.ts'
-import { type ColumnType, stringType } from './column-types.ts'
+import { type ColumnType, hasDate, stringType } from './column-types.ts'
+import { type DateOrder, decimalColumns, yearFirst } from './local-forms.ts'
 
 export interface CsvOptions extends LayoutOptions, TextOptions {
   readonly types: ReadonlyMap<string, ColumnType>
   readonly decimalMark: DecimalMark | undefined
+  readonly dateOrder: DateOrder | undefined
 }
 
 const keyNames = {
@@ -39,7 +42,11 @@ const keyNames = {
 
 function describe(error: unknown): string {
   if (!(error instanceof CsvProblem)) throw error
-  return error.describe(keyNames).replaceAll(/\badd (csv\.[a-z.]+) /g, 'set $1 to ')
+  return error
+    .describe(keyNames)
+    .replaceAll(/\badd (?=csv\.)/g, 'set ')
+    .replaceAll(/(csv\.[a-z.]+) (\d+|point|comma)\b/g, '$1=$2')
+    .replace('name the column, or', 'name the column, replace the header with csv.columns and csv.header.line, or')
 }
 
 /** Finds the header in the first rows of a file. Returns undefined if all rows are empty. */
@@ -80,6 +87,8 @@ export class Table {
   readonly #schema: StructSchema
   readonly #checker: RowChecker
   readonly #numbers: NumberReader
+  readonly #dateOrder: DateOrder | undefined
+  #rewriters: ReadonlyMap<number, (cell: string) => string> = new Map()
 
   constructor(
     layout: Layout,
@@ -102,8 +111,10 @@ export class Table {
     }
     this.#checker = new RowChecker(layout, options)
     this.#numbers = new NumberReader(layout.separator, options.decimalMark ?? mark)
+    this.#dateOrder = options.dateOrder
     // A task that continues in the middle of a file must compare rows with the same first row as its predecessor.
     this.convert(sample, false)
+    this.#rewriters = this.#decimalColumns(sample, options)
   }
 
   /** `held` is a last row that looks like totals. It is data if more rows follow, so the caller passes it again. */
@@ -126,6 +137,19 @@ export class Table {
     }
   }
 
+  /** The result depends only on the sample, and not on a mark that a later row has shown to a predecessor. */
+  #decimalColumns(sample: readonly Line[], { types, decimalMark }: CsvOptions): ReturnType<typeof decimalColumns> {
+    const { separator, headerLine, names } = this.layout
+    const below = sample.filter(({ line }) => line > headerLine)
+    const rows = splitRows(below, separator).filter(
+      (cells): cells is string[] => cells !== undefined && cells.some((cell, at) => cell !== names[at])
+    )
+    const numbers = new NumberReader(separator, decimalMark)
+    for (const { index } of this.#columns.filter(isNumberType)) for (const cells of rows) numbers.learnFrom(cells[index] ?? '')
+    const columns = this.#columns.filter(({ field }) => !types.has(field!))
+    return decimalColumns({ separator, mark: numbers.mark, columns, rows })
+  }
+
   #rowOf(source: Line, cells: readonly string[] | undefined): FileRow {
     const { line, bytes, problem } = source
     const decimalMark = this.#numbers.mark
@@ -143,9 +167,10 @@ export class Table {
   #valueOf({ line, cells }: Row): Value[] {
     return this.#columns.map((column) => {
       const cell = cells[column.index]!
-      if (column.type === stringType) return cell
+      if (column.type === stringType) return this.#rewriters.get(column.index)?.(cell) ?? cell
       if (cell === '') return null
-      const json = cellJson(cell, column, this.#numbers)
+      const text = hasDate(column.type) ? yearFirst(cell, this.#dateOrder, this.layout.separator) : ok(cell)
+      const json = text.ok ? cellJson(text.value, column, this.#numbers) : text
       const value = json.ok ? column.type.valueOf(json.value!) : json
       if (!value.ok) throw cellProblem(line, column.title, cell, value.error)
       return value.value

@@ -1,0 +1,61 @@
+import { err, ok, type Result } from '@gregor/base'
+import { type Column, type DecimalMark, NumberReader } from '@gregor/schemas/csv'
+import { UnreadableFile } from '../reader.ts'
+
+export type DateOrder = 'dmy' | 'mdy'
+
+const commaNumber = /^-?(?:0|[1-9]\d*|[1-9]\d{0,2}([.\s'’])\d{3}(?:\1\d{3})*)(?:,\d+)?$/
+/** Unlike `1,2`, these can be neither a list of two numbers nor a number with a thousands separator. */
+const certainDecimal = /^-?0,|,0\d?$|^-\d+,\d\d?$|\d[.\s'’]\d{3},/
+const cents = /,\d\d$/
+const withComma = new NumberReader(';', 'comma')
+
+export interface TextSample {
+  readonly separator: string
+  /** The decimal mark of the config or of the typed columns. */
+  readonly mark: DecimalMark | undefined
+  readonly columns: readonly Column[]
+  readonly rows: readonly (readonly string[])[]
+}
+
+/**
+ * Finds the columns without a type whose numbers have decimal commas, and returns for each the function that writes them
+ * with a point. Throws if the sample leaves open whether they are numbers.
+ */
+export function decimalColumns({ separator, mark, columns, rows }: TextSample): Map<number, (cell: string) => string> {
+  const numeric = columns
+    .map((column) => ({ ...column, cells: rows.flatMap((row) => row[column.index] || []) }))
+    .filter(({ cells }) => cells.length > 0 && cells.every((cell) => commaNumber.test(cell)))
+    .map((column) => ({ ...column, example: column.cells.find((cell) => cell.includes(',')) }))
+  if (mark === undefined) {
+    const doubtful = numeric.find(({ example }) => example !== undefined)
+    if (doubtful === undefined || separator === ',') return new Map()
+    const isCertain = numeric.some(
+      ({ cells }) =>
+        cells.some((cell) => certainDecimal.test(cell)) || (cells.length > 1 && cells.every((cell) => cents.test(cell)))
+    )
+    if (!isCertain)
+      throw new UnreadableFile(
+        `column ${JSON.stringify(doubtful.title)} has "${doubtful.example}", which may have a decimal comma; set csv.decimal.mark=comma to write such numbers with a point, or csv.decimal.mark=point to leave them unchanged`
+      )
+  }
+  if (mark === 'point') return new Map()
+  // A column that starts with whole numbers can have fractions later, but its 1.234 may be a code.
+  return new Map(numeric.map(({ index, example }) => [index, rewriter(example === undefined ? /,/ : /\D/)]))
+}
+
+const rewriter = (needsChange: RegExp) => (cell: string) => {
+  const number = needsChange.test(cell) && commaNumber.test(cell) ? withComma.read(cell) : undefined
+  return number?.ok === true ? number.value : cell
+}
+
+/** Moves the year of a date such as 31.01.2026 to the front. An error continues the sentence "The cell …". */
+export function yearFirst(cell: string, order: DateOrder | undefined, separator: string): Result<string, string> {
+  const [, first, mark, second, year, rest] = /^(\d\d?)([./-])(\d\d?)\2(\d{4})\b,?(.*)$/.exec(cell) ?? []
+  if (year === undefined) return ok(cell)
+  // The regions that write dates with dots and separate cells with semicolons all put the day first.
+  const known = order ?? (mark === '.' && separator === ';' ? 'dmy' : undefined)
+  if (known === undefined)
+    return err('does not start with the year; set csv.date.order=dmy if the day is first, or csv.date.order=mdy')
+  return ok(known === 'dmy' ? `${year}-${second}-${first}${rest}` : `${year}-${first}-${second}${rest}`)
+}
