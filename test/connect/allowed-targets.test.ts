@@ -2,6 +2,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { replicationSettings } from '../../packages/apps/server/src/dev/layout.ts'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { urlOf } from '../support/http.ts'
 import { freePorts } from '../support/ports.ts'
@@ -13,8 +14,24 @@ let cluster: TestCluster
 beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'gregor-allowed-'))
   await mkdir(join(directory, 'root'))
+  let controller = ''
   const settings = { 'connect.allowed.hosts': 'hooks.example.com', 'connect.file.roots': join(directory, 'root') }
-  cluster = await startTestCluster({ brokers: 1, settings })
+  // Node 2 is only a controller.
+  cluster = await startTestCluster({
+    brokers: 2,
+    prepare: async ({ host, brokers }) => {
+      controller = `${host}:${brokers[1]!.rpcPort}`
+      return {}
+    },
+    settings: ({ id }) => ({
+      ...settings,
+      ...replicationSettings(1),
+      'controller.quorum.voters': `2@${controller}`,
+      ...(id === 1
+        ? { 'process.roles': 'broker' }
+        : { 'process.roles': 'controller', listeners: `CONTROLLER://${controller}`, 'advertised.listeners': '' })
+    })
+  })
 })
 afterAll(async () => {
   await cluster.dispose()
@@ -32,6 +49,13 @@ test('connect.allowed.hosts: a host that is not listed is refused', async () => 
   expect(await put({ 'connector.class': 'webhook-sink', topics: 'orders', 'webhook.url': url.href })).toEqual([
     400,
     expect.stringContaining('is not in connect.allowed.hosts')
+  ])
+})
+
+test('the admin port of a node that is only a controller is refused', async () => {
+  expect(await put({ 'connector.class': 'webhook-sink', topics: 'orders', 'webhook.url': urlOf(cluster, 2) })).toEqual([
+    400,
+    expect.stringContaining('is a port of this cluster')
   ])
 })
 

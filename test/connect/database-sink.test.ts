@@ -562,7 +562,28 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
     })
   })
 
+  test('rejects a date that the database would misread, and names the column of a value that does not fit', async () => {
+    await define('CREATE TABLE misread (id int, day date)')
+    const task = await open('misread')
+    for (const json of ['{"day":20240101}', '{"day":"today"}', '{"day":"01/02/03"}'])
+      expect(await failureOf(task.write(plain(json)))).toEqual(badRecord(/field day/))
+    expect(await failureOf(task.write(plain('{"id":5000000000}')))).toEqual(badRecord(/column '?id/))
+  })
+
+  test('stores the largest float', async () => {
+    const task = await open('floats', { 'auto.create': 'true' })
+    await task.write({ valueSchema: structOf({ v: typed('float32') }), value: [2 ** 128 - 2 ** 104] })
+    expect(await rowsOf('floats')).toHaveLength(1)
+  })
+
   describe('validation', () => {
+    test('warns about a key that ignores case', async () => {
+      await define('CREATE TABLE cased (id varchar(10) PRIMARY KEY)')
+      expect(await validateSink(databases[engine], { ...upserts, topics: 'cased' })).toMatchObject(
+        pick([], [{ message: expect.stringContaining('ignores case'), isWarning: true }])
+      )
+    })
+
     const errorsOf = async (given: Given) =>
       (await validateSink(databases[engine], given))
         .filter(({ isWarning }) => !isWarning)
@@ -701,4 +722,11 @@ describe('only MariaDB', () => {
     const CLIENT_LOCAL_FILES = 0x80
     expect(cutter.firstBytes()!.readUInt32LE(4) & CLIENT_LOCAL_FILES).toBe(0)
   })
+})
+
+test("names the address if a Postgres URL has MariaDB's port", async () => {
+  const url = databases.mariadb.url.replace(/^jdbc:\w+:/, 'jdbc:postgresql:')
+  expect(await validateSink(databases.postgres, { 'connection.url': url })).toEqual([
+    { key: 'connection.url', message: expect.stringMatching(/:\d+ did not respond as PostgreSQL/) }
+  ])
 })

@@ -91,3 +91,13 @@ test('CSV has numbers and times without apostrophes, and names infinite values',
     '1,-0.01,12.50,0.333,2024-03-10T02:30:00.000001Z,infinity,-infinity'
   )
 })
+
+test('a second source cannot take the slot of the first, which may be paused', async () => {
+  const { name: _, ...first } = await connect.ok<Record<string, string>>('GET /connectors/source/config')
+  const second = { ...first, 'database.hostname': 'localhost', 'database.password': databasePassword }
+  expect(await connect.send('PUT /connectors/second/config', second)).toMatchObject({
+    status: 400,
+    text: expect.stringMatching(/slot gregor_db on .* belongs to connector source/)
+  })
+  expect((await connect.send('PUT /connectors/source/config', first)).status).toBe(200)
+})

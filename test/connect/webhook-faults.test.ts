@@ -42,10 +42,16 @@ test(
       triggers.delete(ids.size)
       return [204]
     })
+    // The status is unavailable while a broker fails.
+    const status = () => api.status('hook').then(({ gregor }) => gregor, () => undefined)
     /** Returns the connector's broker, and directs later requests to another one. */
     const host = async () => {
       const childrenOf = (broker: number) => taskProcesses(cluster, broker, 'connector-process')
-      const broker = (await api.until('hook', ({ gregor }) => childrenOf(gregor.broker ?? 1).length > 0)).gregor.broker!
+      const running = async () => {
+        const broker = (await status())?.broker
+        return broker && childrenOf(broker).length > 0 ? broker : undefined
+      }
+      const broker = await until('the connector has a process', running, 90_000)
       api = new ConnectClient(cluster, { broker: (broker % BROKERS) + 1 })
       return { broker, pids: childrenOf(broker) }
     }
@@ -67,7 +73,7 @@ test(
         const frozen = [cluster.process(broker).pid, ...(withTask ? pids : [])]
         for (const pid of frozen) signalTask(pid, 'SIGSTOP')
         try {
-          await api.until('hook', ({ gregor }) => gregor.broker !== broker && gregor.state === 'running')
+          await until('the connector has moved', async () => ((await status())?.broker ?? broker) !== broker, 90_000)
           await allArrive()
         } finally {
           for (const pid of frozen) signalTask(pid, 'SIGCONT')

@@ -9,7 +9,7 @@ export function checkJobs({ jobs }: Facts): CheckResult | undefined {
   if (jobs?.failure !== undefined) return notChecked(jobs.failure)
   if (jobs === undefined || jobs.value.length === 0) return undefined
   const observations = jobs.value.filter(({ state }) => state === 'failed' || state === 'unknown').map(observationOf)
-  observations.push(...jobs.value.flatMap(slotObservations))
+  observations.push(...jobs.value.flatMap(slotObservations), ...jobs.value.flatMap(skipObservations))
   const running = jobs.value.filter(({ state }) => state === 'running').length
   return { summary: `${running} of ${count(jobs.value.length, 'job')} running`, observations }
 }
@@ -27,6 +27,34 @@ function observationOf({ name, kind, state, restarts, error }: JobStatus): Obser
     todo: `run \`gregor ${noun}s describe ${name}\` and remove the cause; the ${noun} is started again automatically`,
     subjects: [noun === 'connector' ? { type: 'connector', connector: name } : { type: 'jobs' }]
   }
+}
+
+const omissions = Object.entries({
+  skippedTables: 'tables that are not read',
+  unreadableFiles: 'files that cannot be read',
+  skippedRecords: 'records skipped since the task started',
+  deadLetters: 'dead letters since the task started'
+})
+
+function skipObservations({ name, kind, details }: JobStatus): Observation[] {
+  const found = omissions.flatMap(([key, what]) => (details[key] ? `${what}: ${details[key]}` : []))
+  if (kind !== 'connector' || found.length === 0) return []
+  return [
+    {
+      condition: 'connector-skips',
+      key: name,
+      title: `connector ${name} leaves out some of its input`,
+      detail: found.join('; '),
+      todo: `run \`gregor connectors describe ${name}\` and remove the cause`,
+      subjects: [{ type: 'connector', connector: name }]
+    }
+  ]
+}
+
+/** Returns the advice for a group that belongs to a connector, whose target may store offsets too. */
+export function connectorOffsetAdvice({ jobs }: Pick<Facts, 'jobs'>, group: string): string | undefined {
+  const name = jobs?.value?.find((job) => job.kind === 'connector' && group === `connect-${job.name}`)?.name
+  return name && `run \`gregor connectors stop ${name}\`, and choose new offsets with \`gregor connectors offsets set ${name}\``
 }
 
 function slotObservations({ name, details }: JobStatus): Observation[] {

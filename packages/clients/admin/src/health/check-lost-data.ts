@@ -1,5 +1,6 @@
 import { count, plural } from '@gregor/base/format'
 import { brokerSubject, type CheckResult, named, type Observation, partitionSubject } from './check.ts'
+import { connectorOffsetAdvice } from './check-jobs.ts'
 import type { Facts } from './facts.ts'
 import { some } from './finding.ts'
 
@@ -24,7 +25,7 @@ export function checkMigration({ vitals }: Facts): CheckResult | undefined {
 }
 
 /** Such a group has a lag of 0, although it will skip the records that are written up to its committed offset. */
-export function checkOffsets({ groups }: Facts): CheckResult | undefined {
+export function checkOffsets({ groups, jobs }: Facts): CheckResult | undefined {
   const ahead = (groups.value?.items ?? []).flatMap(({ id, beyondEnd }) => (beyondEnd ? { id, ...beyondEnd } : []))
   if (ahead[0] === undefined) return undefined
   const { id, topic, committedOffset, endOffset } = ahead[0]
@@ -34,7 +35,7 @@ export function checkOffsets({ groups }: Facts): CheckResult | undefined {
     condition: 'offsets-beyond-end',
     title: `${who} committed offsets beyond the end of the log`,
     detail: `group ${id} is at offset ${committedOffset}, but the log ends at ${endOffset}. Records were lost, or the offsets come from another cluster, so consumers may skip records${names}`,
-    todo: `stop the consumers, and choose new offsets with \`gregor groups reset-offsets ${id} --topic ${topic}\``,
+    todo: connectorOffsetAdvice({ jobs }, id) ?? `stop the consumers, and choose new offsets with \`gregor groups reset-offsets ${id} --topic ${topic}\``,
     subjects: [...ahead.map((group) => ({ type: 'group', group: group.id }) as const), partitionSubject(ahead[0])]
   }
   return { summary: '', observations: [observation] }

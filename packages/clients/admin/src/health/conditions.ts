@@ -81,6 +81,7 @@ export const conditions = {
   'link-lost-records': remarkAlert('warning', 'Records of a mirror expired at the source or diverged from it.'),
   'job-fails': problemAlert('warning', 'A job, such as a continuous query, has failed and has not recovered yet.'),
   'job-unreachable': see('job-fails', problem('warning', "A job's broker or process does not report its state.")),
+  'connector-skips': see('job-fails', remark('warning', 'A connector leaves out tables, files or records.')),
   'slot-grows': remarkAlert('warning', "A connector's replication slot retains more than {} GiB in PostgreSQL.", 4),
   'queue-expires': problemAlert('warning', 'A queued record is older than {} times `retention.ms`.', 0.8),
   'dead-letters-misconfigured': see('dead-letters-dropped', problem('warning', 'A dead-letter topic is unusable.')),

@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals'
 import { checkJobs } from '../../src/health/check-jobs.ts'
+import { checkOffsets } from '../../src/health/check-lost-data.ts'
 import type { Facts } from '../../src/health/facts.ts'
 
 test.each([
@@ -9,5 +10,22 @@ test.each([
   const jobs = { value: [{ name, kind, state: 'failed', restarts: 2, details: {}, error: 'The target is down.' }] }
   expect(checkJobs({ jobs } as unknown as Facts)?.observations).toMatchObject([
     { todo: expect.stringContaining(command), detail: 'The target is down', subjects: [subject] }
+  ])
+})
+
+test('reports what a running connector leaves out', () => {
+  const details = { skippedTables: 'public.log', deadLetters: 292, unreadableFiles: null }
+  const jobs = { value: [{ name: 'shop', kind: 'connector', state: 'running', details }] }
+  expect(checkJobs({ jobs } as unknown as Facts)?.observations).toMatchObject([
+    { condition: 'connector-skips', detail: expect.stringMatching(/public\.log; dead letters.*292$/) }
+  ])
+})
+
+test("advises the connector's own command for an offset beyond the end", () => {
+  const jobs = { value: [{ name: 'shop', kind: 'connector' }] }
+  const beyondEnd = { topic: 'orders', partition: 0, committedOffset: 9, endOffset: 3 }
+  const groups = { value: { items: [{ id: 'connect-shop', beyondEnd }] } }
+  expect(checkOffsets({ jobs, groups } as unknown as Facts)?.observations).toMatchObject([
+    { todo: expect.stringContaining('gregor connectors offsets set shop') }
   ])
 })

@@ -7,7 +7,7 @@ import type { Problem } from '../kit/index.ts'
 import { callChild } from './call-child.ts'
 import { resolveOn } from './child-settings.ts'
 import type { ResolvedConfig } from './resolve-secrets.ts'
-import type { Connector } from './stored-connectors.ts'
+import { allConnectors, type Connector } from './stored-connectors.ts'
 
 export interface Validated {
   /** The config to store, in which the masks are replaced by the stored secrets. */
@@ -33,11 +33,31 @@ export async function validate(
 ) {
   const checked = await checkLocally(request, given, previous)
   const { broker = request.node.nodeId, resolved, problems } = checked
-  if (!connects || problems.some(isError)) return checked
+  if (problems.some(isError)) return checked
+  const conflict = await conflictOf(request, resolved)
+  if (conflict !== undefined) return { ...checked, problems: [...problems, conflict] }
+  if (!connects) return checked
   if (broker !== request.node.nodeId && !request.isForwarded) {
     return { forwarded: await request.forward(broker, { timeoutMs: FORWARD_TIMEOUT_MS }) }
   }
   return { ...checked, problems: [...problems, ...(await callChild(request, 'validate', resolved))] }
+}
+
+/** A paused or failed connector holds no lock in the other system, so only the stored configs show what it needs. */
+async function conflictOf(request: HttpRequest, resolved: ResolvedConfig): Promise<Problem | undefined> {
+  const claimOf = (values: ResolvedConfig['config']) => {
+    const { plugin, config } = configOf(values)
+    return plugin.exclusive?.(config)
+  }
+  const claim = claimOf(resolved.config)
+  if (claim === undefined) return undefined
+  for (const { name, config } of await allConnectors(request)) {
+    if (name === resolved.config['name']) continue
+    if (claimOf((await resolveOn(request.node, config.config)).config)?.what !== claim.what) continue
+    const message = `The ${claim.what} belongs to connector ${name}. Choose another ${claim.key}, or delete that connector.`
+    return { key: claim.key, message: maskText(message, resolved.secrets) }
+  }
+  return undefined
 }
 
 async function checkLocally({ node }: HttpRequest, given: ConnectorConfig, previous?: Connector): Promise<Validated> {

@@ -1,5 +1,5 @@
 import { nearestName } from '@gregor/config'
-import { checkConverters, converterTuningKeys } from '../converters/keys.ts'
+import { checkConverters, converterTuningKeys, registryUrlProblem } from '../converters/keys.ts'
 import { Config, type ConfigKey, type Plugin, type Problem } from '../kit/index.ts'
 import { checkTransforms } from '../transforms/keys.ts'
 import { checkCommonKeys } from './check-common-keys.ts'
@@ -29,10 +29,20 @@ export function checkConfig(given: ReadonlyMap<string, string>): Problem[] {
   ]
   const handled = new Set([...keys.map(({ name }) => name), ...specific.map(({ key }) => key)])
   const unknown = [...given.keys()].filter((name) => !handled.has(name))
-  return [...specific, ...unknown.map((name) => unknownKeyProblem(name, plugin, keys))]
+  return [...specific, ...unknown.flatMap((name) => unknownKeyProblem(name, plugin, keys, config) ?? [])]
 }
 
-function unknownKeyProblem(key: string, plugin: Plugin, keys: readonly ConfigKey[]): Problem {
+function unknownKeyProblem(key: string, plugin: Plugin, keys: readonly ConfigKey[], config: Config): Problem | undefined {
+  const [fixed, renamed] = [plugin.fixedKeys?.get(key), plugin.renamedKeys?.get(key)]
+  if (fixed !== undefined)
+    return config.string(key).toLowerCase() === fixed
+      ? undefined
+      : { key, message: `Gregor supports only ${key}=${fixed}. Remove the key, or run the connector on Kafka Connect.` }
+  if (renamed !== undefined) return { key, message: `${key} is an old name. Rename it to ${renamed}.` }
+  if (/^(?:key|value)\.converter\.schema\.registry\.url$/.test(key)) return registryUrlProblem(key)
+  const [, list, alias] = /^(transforms|predicates)\.([^.]+)\./.exec(key) ?? []
+  if (list !== undefined && !config.list(list).some((listed) => key.startsWith(`${list}.${listed}.`)))
+    return { key, message: `${key} has no effect. Add ${alias} to the key ${list}, or remove this key.` }
   if (isLoginOverride(key)) {
     return { key, message: `Remove ${key}. A connector always uses this cluster, with the permissions of its owner.` }
   }

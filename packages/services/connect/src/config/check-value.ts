@@ -22,7 +22,7 @@ function expectation(key: ConfigKey, value: string): string | undefined {
     if (Number(value) < min) return `Value must be at least ${min}`
     if (Number(value) > max) return `Value must be no more than ${max}`
   }
-  if (choices === undefined) return undefined
+  if (choices === undefined || key.synonyms?.has(value.toLowerCase()) === true) return undefined
   const items = type === 'LIST' ? value.split(',').filter((item) => item.trim() !== '') : [value]
   const isChoice = (item: string): boolean =>
     choices.some((choice) => choice.toLowerCase() === item.trim().toLowerCase())

@@ -117,7 +117,7 @@ export function commonKeys(plugin: Plugin): Record<'before' | 'after', readonly 
 
 /** Keys of Kafka Connect that do not affect the data. */
 export const commonTuningKeys: readonly RegExp[] = [
-  /^(?:tasks\.max\.enforce|config\.action\.reload|exactly\.once\.support|transaction\.boundary\.interval\.ms)$/,
+  /^(?:tasks\.max\.enforce|config\.action\.reload|topic\.creation\.enable|exactly\.once\.support|transaction\.boundary\.interval\.ms)$/,
   /^errors\.(?:retry\.(?:timeout|delay\.max\.ms)|log\.(?:enable|include\.messages))$/,
   /^producer\.override\.(?:acks|batch\.size|buffer\.memory|compression\.type|enable\.idempotence|linger\.ms|max\.request\.size|retries)$/,
   /^consumer\.override\.(?:fetch\.(?:min|max)\.bytes|max\.partition\.fetch\.bytes|max\.poll\.records)$/,

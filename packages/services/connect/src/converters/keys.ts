@@ -152,6 +152,11 @@ export function converterKeys(plugin: Plugin, given: ReadonlyMap<string, string>
 export const checkConverters = (plugin: Plugin, config: Config): Problem[] =>
   parts.flatMap((part) => checkConverter(plugin, config, `${part}.converter`))
 
+export const registryUrlProblem = (key: string): Problem => ({
+  key,
+  message: `Connectors always use the schema registry of this cluster, with the permissions of their owner. Remove ${key}. If the schemas are in another registry, import them first, because the same id means a different schema there.`
+})
+
 function checkConverter(plugin: Plugin, config: Config, key: string): Problem[] {
   const name = config.string(key)
   const kind = converterKindOf(name)
@@ -160,10 +165,7 @@ function checkConverter(plugin: Plugin, config: Config, key: string): Problem[] 
     return [{ key, message }]
   }
   const [url, content] = [`${key}.schema.registry.url`, `${key}.schema.content`]
-  if (config.given.has(url)) {
-    const message = `Connectors always use the schema registry of this cluster, with the permissions of their owner. Remove ${url}. If the schemas are in another registry, import them first, because the same id means a different schema there.`
-    return [{ key: url, message }]
-  }
+  if (config.given.has(url)) return [registryUrlProblem(url)]
   const schemaContent = kind === 'json' ? config.optional(content) : undefined
   if (!schemaContent) return []
   if (!config.boolean(`${key}.schemas.enable`))

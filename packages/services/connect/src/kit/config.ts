@@ -10,6 +10,8 @@ export interface ConfigKey {
   readonly isRequired?: true
   /** The values that are implemented. They are compared without regard to case. */
   readonly choices?: readonly string[]
+  /** Other names of choices, in lowercase. Forms do not offer them. */
+  readonly synonyms?: ReadonlyMap<string, string>
   readonly min?: number
   readonly max?: number
   /** Set if the key determines where secrets are sent. After a change, the secrets must be entered again. */
@@ -39,7 +41,8 @@ export class Config {
     const key = this.#keys.get(name)
     const given = this.given.get(name)
     const value = (key?.type === 'PASSWORD' ? given : given?.trim()) ?? key?.default
-    return key?.choices?.find((choice) => choice.toLowerCase() === value?.toLowerCase()) ?? value
+    const lower = value?.toLowerCase() ?? ''
+    return key?.synonyms?.get(lower) ?? key?.choices?.find((choice) => choice.toLowerCase() === value?.toLowerCase()) ?? value
   }
 
   string(name: string): string {

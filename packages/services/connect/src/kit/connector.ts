@@ -10,6 +10,12 @@ interface PluginBase {
   readonly keys: readonly ConfigKey[]
   /** Keys that are not implemented but do not affect the data. They cause a warning. Other unknown keys are rejected. */
   readonly tuningKeys?: readonly (string | RegExp)[]
+  /** Keys of the original's features that are not implemented, each with the one value that is accepted. */
+  readonly fixedKeys?: ReadonlyMap<string, string>
+  /** Keys of earlier versions of the original, each with its current name. */
+  readonly renamedKeys?: ReadonlyMap<string, string>
+  /** Names something in the other system that only one connector may use, and the key that chooses another. */
+  readonly exclusive?: (config: Config) => { readonly key: string; readonly what: string } | undefined
   /** Set for a source whose values cannot be interpreted without their schemas, so that its default format has them. */
   readonly needsSchemas?: true
   /** Set if the connector never runs more than one task. */

@@ -41,9 +41,17 @@ export const newRecordState: Definition<Transform> = {
     ),
     ...['drop.tombstones', 'delete.handling.mode']
       .filter((key) => config.given.has(key))
-      .map((key) => ({ key, message: `Debezium has removed ${key}. Use ${MODE}.` }))
+      .map((key) => ({ key, message: `Debezium has removed ${key}. Replace it with ${MODE}=${currentMode(config)}.` }))
   ],
   open
+}
+
+/** Returns the mode that has the effect of the two removed keys. */
+function currentMode({ given }: Config): string {
+  const keepsTombstones = given.get('drop.tombstones')?.trim().toLowerCase() === 'false'
+  const deletes = given.get('delete.handling.mode')?.trim().toLowerCase()
+  if (deletes === 'rewrite') return keepsTombstones ? 'rewrite-with-tombstone' : 'rewrite'
+  return keepsTombstones || deletes === 'none' ? 'tombstone' : 'drop'
 }
 
 function open(config: Config): Transform {

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import { valueProblem } from '../../src/config/check-value.ts'
-import { checkConfig, keysOf, pluginOf } from '../../src/config/index.ts'
+import { checkConfig, configOf, keysOf, pluginOf } from '../../src/config/index.ts'
 import { plugins } from '../../src/connectors/catalog.ts'
 
 const sink = {
@@ -49,6 +49,35 @@ test.each(plugins)('$name warns about tasks.max=2 only if it runs one task', ({ 
   expect(problems).toMatchObject(
     isSingleTask ? [{ message: expect.stringContaining('one task'), isWarning: true }] : []
   )
+})
+
+const debezium = {
+  name: 'a',
+  'connector.class': 'io.debezium.connector.postgresql.PostgresConnector',
+  'database.hostname': 'db',
+  'database.dbname': 'shop',
+  'database.user': 'app',
+  'topic.prefix': 'shop'
+}
+const unwrap = { transforms: 'a', 'transforms.a.type': 'ExtractNewRecordState' }
+
+test.each<[Record<string, string>, string | undefined]>([
+  [{ 'slot.drop.on.stop': 'false', 'provide.transaction.metadata': 'FALSE' }, undefined],
+  [{ 'schema.history.internal.kafka.topic': 'a', 'topic.creation.enable': 'true' }, undefined],
+  [{ 'slot.drop.on.stop': 'true' }, 'only slot.drop.on.stop=false'],
+  [{ 'table.whitelist': 'public.a' }, 'Rename it to table.include.list'],
+  [{ 'table.include.list': 'public.a,*' }, 'expression: *: Nothing to repeat. To match any text, write .*'],
+  [{ 'value.converter.schema.registry.url': 'a', 'database.port': 'b' }, 'the schema registry of this cluster'],
+  [{ 'transforms.unwrap.type': 'ExtractNewRecordState' }, 'Add unwrap to the key transforms'],
+  [{ ...unwrap, 'transforms.a.drop.tombstones': 'false' }, 'delete.tombstone.handling.mode=tombstone']
+])('a config for Debezium with %j has the last error %s', (changes, message) => {
+  const errors = checkConfig(new Map(Object.entries({ ...debezium, ...changes }))).filter(({ isWarning }) => !isWarning)
+  expect(errors.at(-1)?.message).toEqual(message && expect.stringContaining(message))
+})
+
+test('accepts another name of a choice', () => {
+  expect(check({ 'connector.class': 'io.confluent.connect.jdbc.JdbcSinkConnector', 'db.timezone': 'Etc/UTC' })).toEqual([])
+  expect(configOf({ 'connector.class': 'file-sink', format: 'JSONL' }).config.string('format')).toBe('json')
 })
 
 test('finds a class by its simple name only if that name is unique', () => {

@@ -33,7 +33,7 @@ async function change(
   if (connector.target !== 'stopped') {
     throw new HttpError(
       400,
-      `Connectors must be in the STOPPED state before their offsets can be modified. Stop it with PUT /connectors/${connector.name}/stop.`
+      `Connectors must be in the STOPPED state before their offsets can be modified. Stop it with \`gregor connectors stop ${connector.name}\` or PUT /connectors/${connector.name}/stop.`
     )
   }
   const jobs = jobsOf(node)

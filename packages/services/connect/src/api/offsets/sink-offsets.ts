@@ -7,12 +7,12 @@ import {
   shareOffsets,
   startsIn
 } from '@gregor/admin/groups'
-import { type Connection, retry, type TopicPartition, unlessCode } from '@gregor/client'
+import { type Connection, endOffsets, retry, type TopicPartition, unlessCode } from '@gregor/client'
 import { HttpError, type HttpRequest } from '@gregor/http'
 import { groupIdOf } from '@gregor/jobs'
 import { ErrorCode } from '@gregor/protocol'
 import { pluginOf } from '../../config/index.ts'
-import type { OffsetFields, SourceOffset } from '../../kit/index.ts'
+import type { KafkaOffset, OffsetFields, SourceOffset } from '../../kit/index.ts'
 import { asBroker } from '../state-topic.ts'
 import type { Connector } from '../stored-connectors.ts'
 import type { OffsetStore } from './ports.ts'
@@ -45,6 +45,7 @@ export function sinkOffsets(request: HttpRequest, connector: Connector): OffsetS
           'A share group cannot remove the offset of one partition. Set it to a number, or reset all offsets.'
         )
       }
+      if (isQueue) await checkEnds(request, set)
       if (set.length > 0) await atCoordinator((at) => (isQueue ? alterShareOffsets : commitOffsets)(at, group, set))
       if (removed.length > 0)
         await unlessCode(
@@ -59,6 +60,15 @@ export function sinkOffsets(request: HttpRequest, connector: Connector): OffsetS
       )
     }
   }
+}
+
+/** Other sinks stop at such an offset, but a share group would skip the records up to it. */
+async function checkEnds(request: HttpRequest, offsets: readonly KafkaOffset[]): Promise<void> {
+  const ends = await asBroker(request, (session) => retry(session, () => endOffsets(session.cluster, offsets)))
+  const beyond = ends.find((end, at) => offsets[at]!.offset > end.offset)
+  if (beyond === undefined) return
+  const { topic, partition, offset } = beyond
+  throw new HttpError(400, `Partition ${partition} of topic ${topic} ends at offset ${offset}. Choose an offset up to that one.`)
 }
 
 function changeOf({ node }: HttpRequest, given: SourceOffset): TopicPartition & { readonly offset: number | null } {

@@ -35,6 +35,8 @@ export interface Column {
   readonly scale: number | undefined
   /** The database computes the column, and does not accept a value for it. */
   readonly isGenerated: boolean
+  /** The column's collation regards texts as equal that differ only in case. */
+  readonly ignoresCase?: boolean
 }
 
 export interface Table {

@@ -100,7 +100,7 @@ export class MysqlDatabase implements Database {
 
   async describe(name: TableName): Promise<Table | undefined> {
     const quoted = this.quote(name.schema, name.table)
-    const described = await this.#show(`SHOW COLUMNS FROM ${quoted}`).catch((error: MysqlError) => {
+    const described = await this.#show(`SHOW FULL COLUMNS FROM ${quoted}`).catch((error: MysqlError) => {
       if (error.errno !== NO_SUCH_TABLE && !accessErrors.has(error.errno!)) throw error
     })
     if (described === undefined) return undefined
@@ -117,9 +117,10 @@ export class MysqlDatabase implements Database {
       // An index on a prefix or an expression does not identify a row by the column.
       if (isNonUnique === '0') keys.set(index!, [...(keys.get(index!) ?? []), prefix === null ? (column ?? '') : ''])
     }
-    const columns = described.rows.map(([column, type, , , , extra]) => ({
+    const columns = described.rows.map(([column, type, collation, , , , extra]) => ({
       ...this.columnOfType(type!),
       name: column!,
+      ignoresCase: collation?.endsWith('_ci') === true,
       isGenerated: /(?:VIRTUAL|STORED) GENERATED/.test(extra ?? '')
     }))
     return { name, columns, uniqueKeys: [...keys.values()] }

@@ -1,5 +1,5 @@
 import { RecordError } from '../../kit/index.ts'
-import type { Cell, Column, ColumnKind, Database, Permission, Row, RowSet, Table, TableName } from './database.ts'
+import { type Cell, type Column, type ColumnKind, type Database, type Permission, type Row, type RowSet, type Table, type TableName, tableText } from './database.ts'
 
 export interface PostgresConnection {
   query(sql: string, parameters?: readonly Cell[]): Promise<{ readonly rows: Cell[][]; readonly count: number }>
@@ -51,11 +51,20 @@ const ROW_CODES = /^(?:22|23|21000|44000)/
 /** Code 54000 also means that transaction ids have run out, so only these sources of it are about a row's size. */
 const SIZE_CHECKS = /^(?:index_form_tuple|_bt_check_third_page|RelationGetBufferForTuple)/
 
-function classified(error: PostgresError): never {
+function classified(error: PostgresError, set?: RowSet): never {
   const { code = '', routine = '', message, detail } = error
   const isAboutRow = ROW_CODES.test(code) || (code === '54000' && SIZE_CHECKS.test(routine))
   if (!isAboutRow) throw error
-  throw new RecordError(detail === undefined ? message : `${message}. ${detail}`, { cause: error })
+  const text = detail === undefined ? message : `${message}. ${detail}`
+  throw new RecordError(set && code.startsWith('22') ? withPlace(text, code, set) : text, { cause: error })
+}
+
+/** An error about data names no column, but it often quotes the value. */
+function withPlace(text: string, code: string, { table, columns, rows }: RowSet): string {
+  const quoted = columns.filter((column) => text.includes(`"${rows[0]![column]}"`))
+  const names = quoted.map((column) => table.columns[column]!.name).join(' or ')
+  const advice = code === '22001' || code === '22003' ? '. To store it, widen the column with ALTER TABLE' : ''
+  return `A value cannot be written to ${names && `the column ${names} of `}${tableText(table.name)}: ${text}${advice}`
 }
 
 /** Sends each column as one array of text, so that a statement has the same plan for any number of rows. */
@@ -195,9 +204,9 @@ export class PostgresDatabase implements Database {
     return `INSERT INTO ${this.#nameOf(set)} ${list} SELECT ${values.join(', ')} FROM ${sourceOf(set)}`
   }
 
-  async #write({ columns, rows }: RowSet, sql: string): Promise<Cell[][]> {
-    const parameters = columns.map((column) => arrayOf(rows, column))
-    return (await this.#connection.query(sql, parameters).catch(classified)).rows
+  async #write(set: RowSet, sql: string): Promise<Cell[][]> {
+    const parameters = set.columns.map((column) => arrayOf(set.rows, column))
+    return (await this.#connection.query(sql, parameters).catch((error: PostgresError) => classified(error, set))).rows
   }
 }
 

@@ -1,6 +1,6 @@
 import type { Config, Problem } from '../../kit/index.ts'
 import { keyNameIn, type Settings } from './config/settings.ts'
-import { type Database, type Permission, type TableName, tableText } from './database.ts'
+import { type Database, type Permission, type Table, type TableName, tableText } from './database.ts'
 import { canStoreOffsets, offsetsTable } from './offsets.ts'
 import { sourceFieldsOf, tableNameOf } from './rows/table-names.ts'
 import { missingTableMessage } from './tables.ts'
@@ -29,14 +29,22 @@ export async function validateTarget(config: Config, settings: Settings, databas
       problems.push({ key, message: (error as Error).message })
       continue
     }
-    const message = await tableProblem(settings, database, name)
+    const table = await database.describe(name)
+    const message = await tableProblem(settings, database, name, table)
     if (message !== undefined) problems.push({ key, message })
+    const loose = table?.columns.find((column) => column.ignoresCase && table.uniqueKeys.flat().includes(column.name))
+    if (loose !== undefined && settings.insertMode !== 'insert') {
+      problems.push({
+        key,
+        message: `The key column ${loose.name} of ${tableText(name)} ignores case, so keys such as a and A overwrite each other. To keep them apart, give it a binary collation.`,
+        isWarning: true
+      })
+    }
   }
   return problems
 }
 
-async function tableProblem(settings: Settings, database: Database, name: TableName): Promise<string | undefined> {
-  const table = await database.describe(name)
+async function tableProblem(settings: Settings, database: Database, name: TableName, table: Table | undefined): Promise<string | undefined> {
   if (table === undefined) {
     if (!settings.canCreate) return missingTableMessage(name, settings)
     const isCreatable = await database.canCreate(name)

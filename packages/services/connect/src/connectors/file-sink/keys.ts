@@ -27,6 +27,7 @@ export const fileKeys = (format: string): ConfigKey[] => [
     group: 'Format',
     default: format,
     choices: ['json', 'csv', 'avro', 'parquet'],
+    synonyms: new Map([['jsonl', 'json']]),
     doc: 'The format of the files. JSON files have one value on each line.'
   },
   {

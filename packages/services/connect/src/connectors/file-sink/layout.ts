@@ -38,7 +38,7 @@ export class Layout {
     const ms = millisOf(nestedField(record, time.field))
     if (ms > TIME_MIN && ms < TIME_MAX) return ms
     throw new RecordError(
-      `The field ${time.field} (timestamp.field) is missing, or is not a timestamp, an ISO 8601 time or a number of milliseconds since 1970.`
+      `The field ${time.field} (timestamp.field) is missing, or is not a timestamp, an ISO 8601 time or a number of milliseconds (not seconds) since 1970.`
     )
   }
 
@@ -107,16 +107,19 @@ function fieldsPath(record: SinkRecord, fields: readonly string[]): string {
 }
 
 /** Text without a zone is read as UTC, so that the result does not depend on the broker. */
+/** A number with ten digits counts seconds. As milliseconds, it would be in the first months of 1970. */
+const unlessSeconds = (ms: number): number => (ms >= 1e9 && ms < 1e10 ? NaN : ms)
+
 function millisOf(field: TypedValue | undefined): number {
   const value = field?.value
-  if (value instanceof JsonNumber) return value.value
+  if (value instanceof JsonNumber) return unlessSeconds(value.value)
   if (typeof value === 'number' || typeof value === 'bigint') {
     const temporal = field!.schema === null ? undefined : temporalOf(field!.schema)
-    if (temporal === undefined) return Number(value)
+    if (temporal === undefined) return unlessSeconds(Number(value))
     return temporal.kind === 'time' ? NaN : Number((BigInt(value) * temporal.nanos) / 1_000_000n)
   }
   if (typeof value !== 'string') return NaN
-  if (/^-?\d+$/.test(value)) return Number(value)
+  if (/^-?\d+$/.test(value)) return unlessSeconds(Number(value))
   const [, date, time = '00:00', zone = 'Z'] = isoTime.exec(value) ?? []
   return date === undefined ? NaN : Date.parse(`${date}T${time}${zone.length === 3 ? `${zone}:00` : zone}`)
 }

@@ -23,6 +23,7 @@ const keys: readonly ConfigKey[] = [
       type: 'STRING',
       isRequired: true,
       choices: ['csv', 'jsonl', 'avro', 'parquet'],
+      synonyms: new Map([['json', 'jsonl']]),
       doc: 'The format of the files. `jsonl` has one JSON value per line.'
     },
     {

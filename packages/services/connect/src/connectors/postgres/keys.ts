@@ -115,8 +115,29 @@ export const postgresTuningKeys = [
   /^(?:max\.(?:batch|queue)\.size|max\.queue\.size\.in\.bytes|poll\.interval\.ms|status\.update\.interval\.ms)$/,
   /^snapshot\.(?:fetch\.size|max\.threads|delay\.ms|lock\.timeout\.ms)$/,
   /^slot\.(?:max\.retries|retry\.delay\.ms)$/,
+  // Configs often have these keys of Debezium's other connectors, which its Postgres connector ignores.
+  /^(?:include\.schema\.changes|database\.server\.id|(?:schema\.history\.internal|database\.history)(?:\..*)?)$/,
   'database.tcpKeepAlive',
   'errors.max.retries',
   'heartbeat.interval.ms',
   'retriable.restart.connector.wait.ms'
 ]
+
+export const postgresFixedKeys = new Map([
+  ['event.processing.failure.handling.mode', 'fail'],
+  ['field.name.adjustment.mode', 'none'],
+  ['flush.lsn.source', 'true'],
+  ['provide.transaction.metadata', 'false'],
+  ['read.only', 'false'],
+  ['schema.name.adjustment.mode', 'none'],
+  ['slot.drop.on.stop', 'false'],
+  ['topic.delimiter', '.']
+])
+
+export const postgresRenamedKeys = new Map([
+  ['database.server.name', 'topic.prefix'],
+  ...Object.keys(filterLevels).flatMap((level) => [
+    [`${level}.whitelist`, `${level}.include.list`] as const,
+    [`${level}.blacklist`, `${level}.exclude.list`] as const
+  ])
+])

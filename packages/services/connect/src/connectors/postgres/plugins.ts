@@ -1,6 +1,6 @@
 import type { Plugin } from '../../kit/index.ts'
-import { postgresKeys, postgresTuningKeys } from './keys.ts'
-import { checkSettings } from './settings.ts'
+import { postgresFixedKeys, postgresKeys, postgresRenamedKeys, postgresTuningKeys } from './keys.ts'
+import { checkSettings, slotClaimOf } from './settings.ts'
 
 const plugin = (name: string, doc: string, isDebezium: boolean): Plugin => ({
   name,
@@ -8,6 +8,9 @@ const plugin = (name: string, doc: string, isDebezium: boolean): Plugin => ({
   type: 'source',
   keys: postgresKeys(isDebezium),
   tuningKeys: postgresTuningKeys,
+  fixedKeys: postgresFixedKeys,
+  renamedKeys: postgresRenamedKeys,
+  exclusive: slotClaimOf,
   // A timestamp is an integer, and only its schema has the unit.
   needsSchemas: true,
   isSingleTask: true,

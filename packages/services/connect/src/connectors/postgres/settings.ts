@@ -10,6 +10,13 @@ const nameOf = (config: Config, key: string): string =>
 export const slotNameOf = (config: Config): string => nameOf(config, 'slot.name')
 export const publicationNameOf = (config: Config): string => nameOf(config, 'publication.name')
 
+/** A slot belongs to the server, not to one of its databases. */
+export function slotClaimOf(config: Config): { key: string; what: string } | undefined {
+  if (config.string('snapshot.mode') === 'initial_only') return undefined
+  const host = config.string('database.hostname').toLowerCase().replace(/^localhost$/, '127.0.0.1')
+  return { key: 'slot.name', what: `replication slot ${slotNameOf(config)} on ${host}:${config.number('database.port')}` }
+}
+
 /** As in Debezium, a pattern must match the whole name, case is ignored, and `\,` is a comma within a pattern. */
 const patternsOf = (config: Config, key: string): RegExp[] =>
   (config.optional(key) ?? '')
@@ -71,7 +78,8 @@ export function checkSettings(config: Config): Problem[] {
       try {
         patternsOf(config, key)
       } catch (error) {
-        problems.push({ key, message: (error as Error).message })
+        const cause = (error as Error).message.replace(/\/\^\(\?:(.*)\)\$\/i/, '$1')
+        problems.push({ key, message: `${cause}. To match any text, write .* instead of *.` })
       }
     }
   }

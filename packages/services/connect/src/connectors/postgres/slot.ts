@@ -33,6 +33,9 @@ export async function readSlot(database: Database, config: Config): Promise<Slot
   return slot
 }
 
+export const holderText = ({ pid, holder }: Slot): string =>
+  `process ${pid} (${holder?.replace(/^gregor \S+ /, 'connector ')})`
+
 export const incompatibleSlot = (config: Config): string =>
   `The slot ${slotNameOf(config)} belongs to another database or does not use pgoutput. Choose another slot.name.`
 
@@ -48,7 +51,7 @@ export async function freeSlot(
     if (!slot?.pid) return slot
     if (attempt === RELEASE_ATTEMPTS)
       throw new Error(
-        `The slot ${slotNameOf(config)} is in use by process ${slot.pid} (${slot.holder}). Each connector needs its own slot.name.`
+        `The slot ${slotNameOf(config)} is in use by ${holderText(slot)}. Each connector needs its own slot.name.`
       )
     if (slot.holder === ownName) await database.rows('SELECT pg_terminate_backend($1)', [slot.pid])
     await pause(RELEASE_PAUSE_MS)

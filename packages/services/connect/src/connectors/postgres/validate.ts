@@ -4,7 +4,7 @@ import { openSession } from './io/session.ts'
 import { keyConflicts } from './key-conflicts.ts'
 import { abridged, planTables, type TablePlan } from './publication.ts'
 import { filterOf, fullName, slotNameOf, unmatchedPatterns } from './settings.ts'
-import { incompatibleSlot, readSlot } from './slot.ts'
+import { holderText, incompatibleSlot, readSlot } from './slot.ts'
 import { TableFormat } from './table-format.ts'
 
 const SERVER_VERSION_MIN = 130_000
@@ -84,7 +84,7 @@ async function replicationProblems(
     problems.push(
       warning(
         'slot.name',
-        `The slot ${slotNameOf(config)} is in use by ${slot.holder}. Each connector needs its own slot.`
+        `The slot ${slotNameOf(config)} is in use by ${holderText(slot)}. Each connector needs its own slot.`
       )
     )
   const mode = config.string('publication.autocreate.mode')

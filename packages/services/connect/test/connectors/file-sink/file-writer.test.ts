@@ -160,13 +160,13 @@ describe('directories', () => {
     const records = [
       ...[NOON, String(NOON), '2026-03-28', '2026-03-28 23:59:59.999999', '2026-03-29T01:00:00+02'].map(at),
       { valueSchema: struct('after', struct('at', micros)), value: [[BigInt(NOON) * 1000n]] },
-      ...['yesterday', '2026-13-01', null, NOON * 1000].map(at),
+      ...['yesterday', '2026-13-01', null, NOON * 1000, NOON / 1000].map(at),
       object({})
     ]
     expect(await directoriesOf({ 'partition.by': 'day', 'timestamp.field': 'after.at' }, records, world)).toEqual([
       'orders/year=2026/month=03/day=28'
     ])
-    expect(world.rejected).toEqual(Array(5).fill(expect.stringContaining('after.at')))
+    expect(world.rejected).toEqual(Array(6).fill(expect.stringContaining('after.at')))
   })
 
   test("follow path.format and partition.duration.ms of Confluent's TimeBasedPartitioner", async () => {

@@ -49,7 +49,7 @@ export function parseJdbcUrl(url: string): JdbcUrl {
   const engine = scheme.toLowerCase() === 'postgresql' ? 'postgres' : 'mysql'
   const parameters = new Map(new URLSearchParams(query))
   if (parameters.has('password')) {
-    throw new Error('The URL is not masked in responses. Move its password parameter to connection.password.')
+    throw new Error('The URL must not have a password parameter. Move it to connection.password.')
   }
   const ignored = [...parameters.keys()].filter((key) => !implemented[engine].includes(key))
   const unknown = ignored.find((key) => !tuning[engine].test(`${key}=${parameters.get(key)}`))

@@ -1,5 +1,6 @@
 import { asError } from '@gregor/base'
 import type { Guard, Sink } from '../../../kit/index.ts'
+import { explainWrongServer } from '../../wrong-server.ts'
 import { type Flavor, keyNameIn, type Settings, settingsOf } from '../config/settings.ts'
 import type { Database } from '../database.ts'
 import { MysqlDatabase } from '../mysql-database.ts'
@@ -16,11 +17,13 @@ const closingOnError = <Result>(resource: Pick<Database, 'close'>, use: Promise<
 
 /** Loads only the driver that the URL needs. */
 async function openDatabase(settings: Settings, guard: Guard): Promise<Database> {
-  if (settings.url.engine === 'mysql') {
-    const connection = await (await import('./mysql.ts')).connectMysql(settings, guard)
+  const { url } = settings
+  const explain = explainWrongServer(url, url.engine === 'mysql' ? 'MySQL or MariaDB' : 'PostgreSQL')
+  if (url.engine === 'mysql') {
+    const connection = await (await import('./mysql.ts')).connectMysql(settings, guard).catch(explain)
     return closingOnError(connection, MysqlDatabase.open(connection))
   }
-  const connection = await (await import('./postgres.ts')).connectPostgresSink(settings, guard)
+  const connection = await (await import('./postgres.ts')).connectPostgresSink(settings, guard).catch(explain)
   return closingOnError(connection, PostgresDatabase.open(connection, settings.url.schema))
 }
 

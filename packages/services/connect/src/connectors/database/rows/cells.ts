@@ -17,6 +17,7 @@ export interface Conversion {
 }
 
 const INTEGER_DIGITS_MAX = 20
+const FLOAT_MAX = 2 ** 128 - 2 ** 104
 const BASE64 = /^[A-Za-z\d+/]*={0,2}$/
 
 const isNumber = (value: Value): boolean =>
@@ -79,10 +80,13 @@ function isJsonText(schema: Schema | null, text: string): boolean {
   }
 }
 
+/** The shortest text of the largest float is slightly above that float, so MySQL would reject it. */
+const floatText = (float: number): string => String(Math.abs(float) === FLOAT_MAX ? float : shortestFloat(float))
+
 function textEncoder(schema: Schema | null, engine: Engine): Encoder {
   const logical = schema === null ? undefined : logicalText(schema)
   if (logical !== undefined) return logical
-  if (schema?.type === 'float32') return (value) => String(shortestFloat(Math.fround(value as number)))
+  if (schema?.type === 'float32') return (value) => floatText(Math.fround(value as number))
   const invalid = engine === 'postgres' ? /[\0\p{Surrogate}]/u : /\p{Surrogate}/u
   return (value) => {
     if (typeof value === 'string') {

@@ -6,6 +6,10 @@ import type { Column } from '../database.ts'
 const [MICRO, MILLI, DAY] = [1000n, 1_000_000n, 86_400_000_000_000n]
 /** Both databases store at most microseconds. */
 const FRACTION_DIGITS_MAX = 6
+/** The days from 1970 to the end of the year 9999. */
+const DAYS_MAX = 2_932_896n
+/** The databases accept more, such as `now`, or `01/02/03` in an order that depends on their settings. */
+const ISO_START = /^(?:[+-]?\d{4,}[-/]\d\d?[-/]\d|\d{8}(?:T|$)|-?\d+:\d\d|-?infinity$)/
 const ZONED = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d)?)(\.\d+)? ?([+-]\d\d)(?::?(\d\d))?$/
 
 /**
@@ -15,6 +19,9 @@ const ZONED = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d)?)(\.\d+)? ?([+-]\d\d)(?
 export function untypedTemporal(text: string, column: Column, isEnvelope: boolean): string {
   if (!/^-?\d{1,19}$/.test(text)) throw new RecordError('A date or time must be an ISO 8601 string or an integer.')
   const amount = BigInt(text)
+  if (column.kind === 'date' && !isEnvelope && amount > DAYS_MAX && amount < 2e9) {
+    throw new RecordError('The number does not look like days since 1970. Send a string such as 2026-01-31.')
+  }
   if (column.kind === 'date') return temporalText({ kind: 'date', nanos: DAY }, amount)
   const kind = column.kind === 'time' ? 'time' : 'timestamp'
   const magnitude = Math.abs(Number(amount))
@@ -34,6 +41,7 @@ export function untypedTemporal(text: string, column: Column, isEnvelope: boolea
 
 /** Adapts ISO 8601 text to a column, and rejects it if the database would drop a part of it without an error. */
 export function fitTemporal(given: string, { kind, scale }: Column, engine: Engine): string {
+  if (!ISO_START.test(given)) throw new RecordError('A date or time must be an ISO 8601 string or an integer.')
   const hasZone = kind === 'timestamptz'
   const text = hasZone ? given : withoutZone(given)
   if (kind === 'date' && /[T ]\d/.test(text) && !/[T ][0:.]+$/.test(text)) {

@@ -1,5 +1,6 @@
 import type { EventEmitter } from 'node:events'
 import type { ConnectorContext } from '../../../kit/index.ts'
+import { explainWrongServer } from '../../wrong-server.ts'
 import { type Database, quoted } from '../catalog.ts'
 import { decodeMessage, lsnText, type Message, statusUpdate } from '../pgoutput.ts'
 import { publicationNameOf, slotNameOf } from '../settings.ts'
@@ -45,9 +46,9 @@ export async function openSession(
   { isReplication = false, name = 'gregor' } = {}
 ): Promise<Session> {
   const { config, stopping } = context
+  const address = { host: config.string('database.hostname'), port: config.number('database.port') }
   const client = await connectPostgres(context.guard, {
-    host: config.string('database.hostname'),
-    port: config.number('database.port'),
+    ...address,
     database: config.string('database.dbname'),
     user: config.string('database.user'),
     password: config.optional('database.password'),
@@ -59,7 +60,7 @@ export async function openSession(
     applicationName: name,
     settings,
     isReplication
-  })
+  }).catch(explainWrongServer(address, 'PostgreSQL'))
   const connection = client.connection as typeof client.connection & CopyConnection
   const close = () => {
     stopping.removeEventListener('abort', close)
