@@ -285,6 +285,21 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       expect((await rowsOf('evolved')).join(' ')).toBe("1,5,it's 2,6,b")
     })
 
+    test("gives a default to earlier rows of a new table, but not Debezium's substitute for a computed one", async () => {
+      const id = typed('int32')
+      const added = {
+        n: typed('int32', undefined, { default: 5 }),
+        u: typed('string', 'io.debezium.data.Uuid', { default: '00000000-0000-0000-0000-000000000000' }),
+        at: typed('int64', 'io.debezium.time.MicroTimestamp', { default: 0 })
+      }
+      const task = await open('defaulted', automatic)
+      await task.write(
+        { valueSchema: structOf({ id }), value: [1] },
+        { valueSchema: structOf({ id, ...added }), value: [2, 6, '00000000-0000-4000-8000-000000000001', 1] }
+      )
+      expect((await rowsOf('defaulted'))[0]).toEqual(['1', '5', null, null])
+    })
+
     test('adds a column for plain JSON once a value reveals its type', async () => {
       const task = await open('inferred', automatic)
       await task.write(plain({ id: 'a', price: 10, later: null }))

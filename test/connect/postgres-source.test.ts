@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
 import { postgresSource } from '../../packages/services/connect/src/connectors/postgres/source.ts'
-import { DataLossError } from '../../packages/services/connect/src/kit/index.ts'
+import { DataLossError, type StructSchema } from '../../packages/services/connect/src/kit/index.ts'
+import { fieldOf } from '../../packages/services/connect/src/values/index.ts'
 import { CertificateAuthority } from '../support/certificates.ts'
 import { until } from '../support/until.ts'
 import {
@@ -399,6 +400,14 @@ test('reads the rows of a table again after it was excluded and included', async
   const excluding = start({ 'table.exclude.list': 'public.items' }, { offsets: await prepare() })
   const offsets = await (await excluding.streaming()).stop()
   expect(await start({}, { offsets }).changes(1)).toEqual(['r 1,a'])
+})
+
+test('puts only constant defaults in a schema', async () => {
+  await sql('ALTER TABLE items ADD n int DEFAULT 5, ADD next serial; INSERT INTO items VALUES (1)')
+  const run = start()
+  await run.changes(1)
+  const row = fieldOf(run.records[0]!.valueSchema, run.records[0]!.value, 'after')!.schema as StructSchema
+  expect(row.fields.map(({ schema }) => schema.default)).toEqual([undefined, undefined, 5, undefined])
 })
 
 describe('validation', () => {

@@ -14,6 +14,9 @@ interface Target {
   readonly mappings: WeakMap<Shape, Mapping>
 }
 
+/** Debezium puts these values in a schema for defaults such as `gen_random_uuid()` and `now()`. */
+const COMPUTED_DEFAULT = /^(?:0{8}-[0-]{27}|1970-01-01[T0:.Z]*)$/
+
 export function missingTableMessage(name: TableName, { flavor }: Settings): string {
   const setting = flavor === 'debezium' ? 'schema.evolution=basic' : 'auto.create=true'
   return `The table ${tableText(name)} does not exist, or the user has no permission on it. Create it, or set ${setting}.`
@@ -118,11 +121,14 @@ export class Tables {
     const table = database.quote(name.schema, name.table)
     const keyCount = changes[0]!.shape.keyCount
     const key = columns.slice(0, keyCount).map((column) => database.quote(column.name))
-    const definitions = columns.map((column) => `${database.quote(column.name)} ${column.type}`)
+    const firstAdded = existing === undefined ? changes[0]!.shape.fields.length : 0
+    const definitions = columns.map(
+      (column, at) => `${database.quote(column.name)} ${column.type}${at < firstAdded ? '' : this.#defaultOf(column)}`
+    )
     const sql =
       existing === undefined
         ? `CREATE TABLE ${table} (${definitions.join(', ')}${keyCount === 0 ? '' : `, PRIMARY KEY (${key.join(', ')})`})${database.tableOptions}`
-        : `ALTER TABLE ${table} ${definitions.map((text, at) => `ADD COLUMN ${text}${this.#defaultOf(columns[at]!)}`).join(', ')}`
+        : `ALTER TABLE ${table} ${definitions.map((text) => `ADD COLUMN ${text}`).join(', ')}`
     const failure = await database.query(sql).then(
       () => undefined,
       (error: unknown) => error
@@ -140,6 +146,7 @@ export class Tables {
     if (schema?.default === undefined || schema.default === null) return ''
     const column = this.#database.columnOfType(type)
     const cell = encoderOf({ engine: this.#settings.url.engine, schema, column, isEnvelope: true })(schema.default)
+    if (COMPUTED_DEFAULT.test(cell)) return ''
     return ` DEFAULT (${this.#database.literal(cell, column)})`
   }
 }

@@ -88,9 +88,9 @@ export function postgresKeys(isDebezium: boolean): ConfigKey[] {
       }
     ),
     records(
-      'decimal.propagate.type',
-      'In the mode `string`, adds the precision and scale to the schema, so that sinks create decimal columns.',
-      flag(!isDebezium)
+      'schema.style',
+      "`debezium` writes exactly Debezium's schemas. With `gregor`, decimal strings have their precision and scale, unknown types are strings, and a column with a computed default has no default.",
+      { choices: ['gregor', 'debezium'], default: isDebezium ? 'debezium' : 'gregor' }
     ),
     records(
       'time.precision.mode',
@@ -102,7 +102,7 @@ export function postgresKeys(isDebezium: boolean): ConfigKey[] {
     records('hstore.handling.mode', 'The form of `hstore` values.', oneOf('json', 'map')),
     records(
       'include.unknown.datatypes',
-      'Writes the text of other types as binary values. Otherwise the status lists these columns as skipped.',
+      'Writes the text of other types. Otherwise the status lists these columns as skipped.',
       flag(!isDebezium)
     ),
     records('unavailable.value.placeholder', 'Stands for a large value that an update did not change.', {

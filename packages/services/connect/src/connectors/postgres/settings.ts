@@ -17,6 +17,8 @@ export function slotClaimOf(config: Config): { key: string; what: string } | und
   return { key: 'slot.name', what: `replication slot ${slotNameOf(config)} on ${host}:${config.number('database.port')}` }
 }
 
+export const hasDebeziumSchemas = (config: Config): boolean => config.string('schema.style') === 'debezium'
+
 /** As in Debezium, a pattern must match the whole name, case is ignored, and `\,` is a comma within a pattern. */
 const patternsOf = (config: Config, key: string): RegExp[] =>
   (config.optional(key) ?? '')

@@ -2,10 +2,10 @@ import { type Config, type ConnectRecord, type Header, RecordError, type Schema,
 import { plainJson } from '../../values/index.ts'
 import { envelopeSchema, FORMAT_VERSION, type RowEvent } from './envelope.ts'
 import type { RowChange, Tuple } from './pgoutput.ts'
-import { filterOf, fullName, type TableName, topicOf } from './settings.ts'
+import { filterOf, fullName, hasDebeziumSchemas, type TableName, topicOf } from './settings.ts'
 import type { ColumnType } from './types/column-type.ts'
 import { columnTypeOf, type PostgresType } from './types/lookup.ts'
-import { defaultOf, placeholderOf } from './types/substitutes.ts'
+import { defaultOf, isComputed, placeholderOf } from './types/substitutes.ts'
 
 export interface Column {
   readonly name: string
@@ -31,7 +31,8 @@ interface Field extends ColumnType {
 function fieldOf(config: Config, { name, type, isOptional, defaultExpression }: Column, index: number): Field[] {
   const column = columnTypeOf(config, type)
   if (!column) return []
-  const fallback = defaultExpression === null ? undefined : defaultOf(type, column, defaultExpression)
+  const hasDefault = defaultExpression !== null && (hasDebeziumSchemas(config) || !isComputed(defaultExpression))
+  const fallback = hasDefault ? defaultOf(type, column, defaultExpression) : undefined
   const optional = isOptional || column.schema.optional
   const schema = { ...column.schema, optional, ...(fallback !== undefined && { default: fallback }) }
   const placeholder = placeholderOf(schema, config.string('unavailable.value.placeholder'))

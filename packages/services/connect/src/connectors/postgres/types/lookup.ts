@@ -1,4 +1,5 @@
 import type { Config, Schema } from '../../../kit/index.ts'
+import { hasDebeziumSchemas } from '../settings.ts'
 import { type ColumnType, enumSchema, named, plain } from './column-type.ts'
 import { bitsType, moneyType, numericType, parseInt64 } from './numbers.ts'
 import { arrayType, binaryType, geometryType, hstoreType, pointType } from './structures.ts'
@@ -44,6 +45,7 @@ const fixedTypes = new Map<string, ColumnType>([
 export function columnTypeOf(config: Config, type: PostgresType): ColumnType | undefined {
   const known = knownType(config, type)
   if (known || !config.boolean('include.unknown.datatypes')) return known
+  if (!hasDebeziumSchemas(config)) return textType(plain('string'))
   return binaryType(config.string('binary.handling.mode'), (text) => Buffer.from(text))
 }
 

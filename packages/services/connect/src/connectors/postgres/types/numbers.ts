@@ -1,5 +1,6 @@
 import { type Config, logicalTypes, RecordError, type Value } from '../../../kit/index.ts'
 import { textDecimalSchema, unscaledBytes, variableScaleDecimal } from '../../../values/index.ts'
+import { hasDebeziumSchemas } from '../settings.ts'
 import { type ColumnType, fieldsOf, named, plain } from './column-type.ts'
 
 const SAFE_DIGITS_MAX = 15
@@ -46,7 +47,7 @@ function decimalType(config: Config, scale: number, digits: number | undefined, 
   if (mode === 'string') {
     const zero = scale > 0 ? `0.${'0'.repeat(scale)}` : '0'
     const type = digits === undefined ? undefined : { precision: digits, scale }
-    const schema = config.boolean('decimal.propagate.type') ? textDecimalSchema(type, false) : plain('string')
+    const schema = hasDebeziumSchemas(config) ? plain('string') : textDecimalSchema(type, false)
     return { schema, parse: (text) => specialNames[text] ?? text, zero }
   }
   const divisor = 10n ** BigInt(Math.max(0, -scale))

@@ -20,9 +20,11 @@ const computedDefaults = new Map([
   ['interval', 'PT0S']
 ])
 
+export const isComputed = (expression: string): boolean =>
+  /^\(?[\w.]+\(.*\)|^(?:current_(?:date|time|timestamp)|localtime|localtimestamp)$/is.test(expression)
+
 function defaultText(type: PostgresType, expression: string): string | undefined {
-  if (/^\(?[\w.]+\(.*\)|^(?:current_(?:date|time|timestamp)|localtime|localtimestamp)$/is.test(expression))
-    return computedDefaults.get(type.name)
+  if (isComputed(expression)) return computedDefaults.get(type.name)
   if (/^(?:[\d.]+|true|false)$/.test(expression)) return expression
   return /^'((?:[^']|'')*)'::[^']+$/.exec(expression)?.[1]!.replaceAll("''", "'")
 }
