@@ -99,6 +99,11 @@ async function untilProgress(database: TestDatabase): Promise<void> {
 
 const brokerOf = async (name: string) => (await connect().until(name, 'RUNNING')).gregor.broker!
 
+async function untilEventSinksFail(cause: RegExp): Promise<void> {
+  for (const name of ['postgres-events', 'mariadb-events'])
+    await connect().until(name, ({ gregor }) => cause.test(gregor.error ?? ''))
+}
+
 const faults: Record<string, () => Promise<unknown>> = {
   killProcesses: async () => {
     for (const pid of brokers.flatMap((broker) => processesOf(broker))) signalTask(pid, 'SIGKILL')
@@ -124,10 +129,17 @@ const faults: Record<string, () => Promise<unknown>> = {
     }
   },
   restartDatabases: () => Promise.all([postgres.restart(), mariadb.restart()]),
+  fillTargets: async () => {
+    await postgres.query(`CREATE FUNCTION fill() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN RAISE disk_full; END$$;
+      CREATE TRIGGER fill BEFORE INSERT ON db_src_events EXECUTE FUNCTION fill()`)
+    await mariadb.query(`CREATE TRIGGER fill BEFORE INSERT ON db_src_events FOR EACH ROW
+      SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO = 1114, MESSAGE_TEXT = 'The table is full'`)
+    await untilEventSinksFail(/full/)
+    await Promise.all([postgres.query('DROP FUNCTION fill CASCADE'), mariadb.query('DROP TRIGGER fill')])
+  },
   makeReadOnly: async () => {
     await Promise.all([postgres, mariadb].map((database) => database.setReadOnly(true)))
-    for (const name of ['postgres-events', 'mariadb-events'])
-      await connect().until(name, ({ gregor }) => /read-only/.test(JSON.stringify(gregor.error)))
+    await untilEventSinksFail(/read-only/)
     await Promise.all([postgres, mariadb].map((database) => database.setReadOnly(false)))
   }
 }

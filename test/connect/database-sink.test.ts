@@ -521,7 +521,7 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
         for (let id = 0; id < 2; id++) {
           const task = await open(topic, given)
           expect(task.storedOffset ?? 0).toBe(id)
-          cutter.cutNext(when)
+          void cutter.cutNext(when)
           expect((await failureOf(task.write(plain({ id: `r${id}` })))).kind).toBe('target')
           const successor = await open(topic, given)
           if ((successor.storedOffset ?? 0) === id) await successor.write(plain({ id: `r${id}` }))
@@ -553,14 +553,20 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       await cutter.close()
     })
 
-    test('ignores the offsets of an earlier topic or connector with the same name', async () => {
+    test("prefers its offsets to the group's, unless those were reset or set by others, or the topic is new", async () => {
       await (await open('reborn', automatic)).write(plain({ id: 1 }))
       const offsetOf = async (options: object) => (await open('reborn', {}, options)).storedOffset
-      expect([await offsetOf({}), await offsetOf({ topicId: 'second' }), await offsetOf({ id: 'second' })]).toEqual([
-        1,
-        undefined,
-        undefined
-      ])
+      expect({
+        groupBehind: await offsetOf({ committed: { offset: 0 } }),
+        restoredBackup: await offsetOf({ committed: { offset: 5 } }),
+        connectorCreatedAgain: await offsetOf({ id: 'second', committed: { offset: 0 } }),
+        expired: await offsetOf({}),
+        reset: await offsetOf({ id: 'second' }),
+        resetAndFailedStart: await offsetOf({ id: 'second' }),
+        external: await offsetOf({ committed: { offset: 0, isExternal: true } }),
+        newTopic: await offsetOf({ topicId: 'second' }),
+        otherConnector: await offsetOf({ name: 'Reborn', committed: { offset: 0 } })
+      }).toEqual({ groupBehind: 1, restoredBackup: 1, connectorCreatedAgain: 1, expired: 1 })
     })
 
     test('writes at least once, and says so, without permission on the offsets table', async () => {

@@ -1,5 +1,6 @@
 // Runs the S3 sink through faults while transactions are written, and then compares the bucket with the topic.
-// CONNECT_ROUNDS repeats the faults.
+// CONNECT_ROUNDS repeats the faults, and CONNECT_SEED selects other writes.
+import type { ServerResponse } from 'node:http'
 import { setTimeout as wait } from 'node:timers/promises'
 import { type ClientContext, Producer } from '@gregor/client'
 import { listAll } from '@gregor/tier/bucket'
@@ -11,15 +12,18 @@ import { seededRandom } from '../support/seeded-random.ts'
 import { until } from '../support/until.ts'
 import { ConnectClient } from './support/connect.ts'
 import { bucketKeys } from './support/file-sink.ts'
+import { type Intercept, startStoreProxy } from './support/store-proxy.ts'
 
 const rounds = Number(process.env['CONNECT_ROUNDS'] ?? 1)
-const random = seededRandom(rounds)
+const random = seededRandom(Number(process.env['CONNECT_SEED'] ?? 1))
 const PARTITIONS = 4
 const HOUR = 3_600_000
 let cluster: TestCluster
 let store: TestStore
 let kafka: ClientContext
 let connect: ConnectClient
+let proxy: Awaited<ReturnType<typeof startStoreProxy>>
+let onUpload: Intercept | undefined
 
 beforeAll(async () => {
   // By default, a frozen broker is killed, and its connector would never wake up.
@@ -28,18 +32,24 @@ beforeAll(async () => {
     startTestCluster({ settings }).then((it) => (cluster = it)),
     startTestStore().then((it) => (store = it))
   ])
+  proxy = await startStoreProxy(
+    store.port,
+    (incoming, response) => incoming.method === 'PUT' && (onUpload?.(incoming, response) ?? false)
+  )
   kafka = clientContext(cluster)
   connect = new ConnectClient(cluster)
 })
 
 afterAll(async () => {
   kafka.cluster.close()
+  proxy.close()
   await Promise.all([cluster.dispose(), store.dispose()])
 })
 
 const configFor = (topic: string, more: Record<string, string>) => ({
   'connector.class': 's3-sink',
   ...bucketKeys(store),
+  'store.url': proxy.url,
   topics: topic,
   format: 'json',
   ...more
@@ -90,7 +100,24 @@ function signalProcess(broker: number, signal: NodeJS.Signals): void {
   signalTask(pids[0]!, signal)
 }
 
+/** The plan of a file is committed before its upload, and its completion afterward. */
+const killAtUpload = (when: 'before' | 'after') => async (broker: number) => {
+  const response = await new Promise<ServerResponse>((resolve) => {
+    onUpload = (_, pending) => {
+      if (when === 'before') resolve(pending)
+      // This keeps the store's response from the task.
+      else pending.writeHead = () => (resolve(pending), pending.destroy())
+      return when === 'before'
+    }
+  })
+  signalProcess(broker, 'SIGKILL')
+  onUpload = undefined
+  response.destroy()
+}
+
 const faults: Record<string, (broker: number) => Promise<void>> = {
+  killBeforeUpload: killAtUpload('before'),
+  killAfterUpload: killAtUpload('after'),
   killProcess: async (broker) => signalProcess(broker, 'SIGKILL'),
   async killBroker(broker) {
     await killBroker(cluster, broker)
@@ -107,6 +134,14 @@ const faults: Record<string, (broker: number) => Promise<void>> = {
       for (const pid of pids) signalTask(pid, 'SIGCONT')
     }
   },
+  async fillBucket() {
+    onUpload = (incoming, response) => {
+      incoming.resume()
+      return Boolean(response.writeHead(507).end('<Error><Code>XMinioStorageFull</Code></Error>'))
+    }
+    await connect.until('lake', ({ gregor }) => /full/i.test(gregor.error ?? ''))
+    onUpload = undefined
+  },
   async stopBucketAndChangeConfig() {
     await store.kill()
     await connect.until('lake', ({ gregor }) => /cannot be reached|closed the connection/.test(gregor.error ?? ''))
@@ -119,7 +154,7 @@ const faults: Record<string, (broker: number) => Promise<void>> = {
 }
 
 test(
-  'every offset is in exactly one file after kills, a freeze and an outage of the bucket',
+  'every offset is in exactly one file after kills, a freeze, a full bucket and an outage',
   async () => {
     await connect.createTopic('events', PARTITIONS)
     await connect.create(

@@ -72,7 +72,11 @@ class Connector {
       const kill = onBatch?.(++batches)
       if (kill === 'before') return false
       this.records.push(...records)
-      this.letters.push(...context.rejected.splice(0).map(({ record, error }) => `${'place' in record && record.place}: ${error.message}`))
+      this.letters.push(
+        ...context.rejected
+          .splice(0)
+          .map(({ record, error }) => `${'place' in record && record.place}: ${error.message}`)
+      )
       for (const entry of offsets) {
         if (entry.offset === null) this.offsets.delete(entry.partition['file'])
         else this.offsets.set(entry.partition['file'], entry)
@@ -207,7 +211,8 @@ test('a file that the server refuses to delete is not read again', async () => {
 test.each(['move', 'leave'])('with after.read=%s, a finished file that is touched is not read again', async (mode) => {
   // The schema "int", and one block with one value.
   const sync = 's'.repeat(16)
-  const avro = (value: number) => `Obj\u0001\u0002\u0016avro.schema\n"int"\0${sync}\u0002\u0002${String.fromCodePoint(2 * value)}${sync}`
+  const avro = (value: number) =>
+    `Obj\u0001\u0002\u0016avro.schema\n"int"\0${sync}\u0002\u0002${String.fromCodePoint(2 * value)}${sync}`
   for (const format of ['jsonl', 'avro']) {
     const connector = new Connector({ 'after.read': mode, format })
     const deliver = async (value: number, seconds: number) => {

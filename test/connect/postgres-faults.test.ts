@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { signalTask, taskProcesses } from '../sql/support/continuous.ts'
+import { admin, signalTask, taskProcesses } from '../sql/support/continuous.ts'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { seededRandom } from '../support/seeded-random.ts'
 import { until } from '../support/until.ts'
@@ -7,10 +7,11 @@ import { followTopics } from './support/committed-records.ts'
 import { ConnectClient } from './support/connect.ts'
 import { type Envelope, loginOf } from './support/postgres-source.ts'
 import { startTestPostgres, type TestPostgres } from './support/postgres.ts'
+import { killWhen } from './support/processes.ts'
 
 const ROUNDS = Number(process.env['CONNECT_ROUNDS'] ?? 1)
 const topic = 'shop.public.items'
-const random = seededRandom(ROUNDS)
+const random = seededRandom(Number(process.env['CONNECT_SEED'] ?? 1))
 let postgres: TestPostgres
 let cluster: TestCluster
 
@@ -91,7 +92,16 @@ test(
       return { broker, pids: childrenOf(broker) }
     }
     const faults = [
-      async () => (await host()).pids.forEach((pid) => signalTask(pid, 'SIGKILL')),
+      async () =>
+        killWhen((await host()).pids[0]!, 'a transaction is open', async () => {
+          const { transactions } = await admin<{ transactions: object[] }>(cluster, 'GET /transactions')
+          return JSON.stringify(transactions).includes('Ongoing')
+        }),
+      async () =>
+        killWhen((await host()).pids[0]!, 'a commit is not confirmed to the slot', async () => {
+          const [slot] = await postgres.query("SELECT confirmed_flush_lsn - '0/0' AS lsn FROM pg_replication_slots")
+          return Number(/"lsn_commit":(\d+)/.exec((await offsets()) ?? '')?.[1]) > Number(slot!['lsn'])
+        }),
       () => postgres.stop().then(() => postgres.start()),
       () => postgres.kill().then(() => postgres.start()),
       async () => {

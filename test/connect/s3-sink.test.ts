@@ -1,11 +1,9 @@
-import { once } from 'node:events'
-import { createServer, type IncomingMessage, request, type ServerResponse } from 'node:http'
-import type { AddressInfo } from 'node:net'
 import { bodyOf, listAll } from '@gregor/tier/bucket'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals'
 import { logicalTypes, type Schema } from '../../packages/services/connect/src/kit/index.ts'
 import { startTestStore, type TestStore } from '../support/seaweed.ts'
 import { bucketKeys, type Content, loadSink, runSink } from './support/file-sink.ts'
+import { type Intercept, startStoreProxy } from './support/store-proxy.ts'
 
 const CONFLUENT = 'io.confluent.connect.s3.S3SinkConnector'
 let store: TestStore
@@ -32,20 +30,10 @@ async function load(more: Record<string, string> = {}, name = 's3-sink') {
   return { sink, context, prefix, objects }
 }
 
-/** Starts a proxy in front of the store. `intercept` returns true if it has handled the request itself. */
-async function proxy(intercept: (incoming: IncomingMessage, response: ServerResponse) => boolean | Promise<boolean>) {
-  async function handle(incoming: IncomingMessage, response: ServerResponse) {
-    if (await intercept(incoming, response)) return
-    const { method, url, headers } = incoming
-    const outgoing = request({ host: '127.0.0.1', port: store.port, method, path: url, headers })
-    incoming
-      .pipe(outgoing)
-      .on('response', (result) => result.pipe(response.writeHead(result.statusCode!, result.headers)))
-  }
-  const server = createServer((incoming, response) => void handle(incoming, response)).listen(0, '127.0.0.1')
-  await once(server, 'listening')
-  cleanUps.push(() => server.close().closeAllConnections())
-  return { 'store.url': `http://127.0.0.1:${(server.address() as AddressInfo).port}` }
+async function proxy(intercept: Intercept) {
+  const { url, close } = await startStoreProxy(store.port, intercept)
+  cleanUps.push(close)
+  return { 'store.url': url }
 }
 
 describe("under Confluent's class name", () => {

@@ -43,7 +43,11 @@ test(
       return [204]
     })
     // The status is unavailable while a broker fails.
-    const status = () => api.status('hook').then(({ gregor }) => gregor, () => undefined)
+    const status = () =>
+      api.status('hook').then(
+        ({ gregor }) => gregor,
+        () => undefined
+      )
     /** Returns the connector's broker, and directs later requests to another one. */
     const host = async () => {
       const childrenOf = (broker: number) => taskProcesses(cluster, broker, 'connector-process')

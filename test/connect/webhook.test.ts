@@ -58,7 +58,10 @@ describe('webhook-sink', () => {
     const partition = { kafka_topic: 'short', kafka_partition: 0 }
     const moveTo = (offset: number) =>
       connect.send('PATCH /connectors/short/offsets', { offsets: [{ partition, offset: { kafka_offset: offset } }] })
-    expect([(await moveTo(5)).text, (await moveTo(3)).status]).toEqual([expect.stringContaining('ends at offset 4'), 200])
+    expect([(await moveTo(5)).text, (await moveTo(3)).status]).toEqual([
+      expect.stringContaining('ends at offset 4'),
+      200
+    ])
     await connect.ok('PUT /connectors/short/resume')
     await until('the remaining record arrives', () => accepted.length === 2)
     expect(accepted).toEqual(['held', 'kept'])

@@ -6,19 +6,26 @@ export async function startCommitCutter(jdbcUrl: string) {
   const port = /:(\d+)\//.exec(jdbcUrl)![1]!
   const sockets = new Set<Socket>()
   let fault: 'before' | 'after' | (() => void) | undefined
+  let onCut = () => {}
+  let isRefusing = false
   let firstBytes: Buffer | undefined
   const server = createServer({ noDelay: true }, (client) => {
+    if (isRefusing) return void client.destroy()
     const database = connect({ host: '127.0.0.1', port: Number(port), noDelay: true })
     const cut = () => [client, database].forEach((socket) => socket.destroy())
     for (const socket of [client, database]) sockets.add(socket.on('error', cut).on('close', cut))
+    const interrupt = () => {
+      onCut()
+      cut()
+    }
     let isCommitting = false
-    database.on('data', (bytes) => (isCommitting ? cut() : client.write(bytes)))
+    database.on('data', (bytes) => (isCommitting ? interrupt() : client.write(bytes)))
     client.on('data', (bytes: Buffer) => {
       firstBytes ??= bytes
       const due = /COMMIT\0?$/.test(bytes.toString('latin1')) ? fault : undefined
       if (due !== undefined) fault = undefined
       isCommitting = due === 'after'
-      if (due === 'before') cut()
+      if (due === 'before') interrupt()
       else if (typeof due === 'function') due()
       else database.write(bytes)
     })
@@ -29,8 +36,14 @@ export async function startCommitCutter(jdbcUrl: string) {
     url: `${url}?${url.includes('postgresql') ? 'sslmode' : 'sslMode'}=disable`,
     /** The first bytes that a client has sent. */
     firstBytes: () => firstBytes,
-    /** Closes the connection before the database receives the statement, or instead of its response. */
-    cutNext: (when: 'before' | 'after') => void (fault = when),
+    /** Closes the connection before the database receives the statement, or instead of its response. `first` runs just before. */
+    cutNext: (when: 'before' | 'after', first?: () => void) =>
+      new Promise<void>((resolve) => {
+        fault = when
+        onCut = () => resolve(first?.())
+      }),
+    /** Closes new connections at once. */
+    refuse: (isOn: boolean) => void (isRefusing = isOn),
     /** Withholds the statement, so that the transaction stays open. */
     holdNext: () => new Promise<void>((resolve) => (fault = resolve)),
     close: async () => {

@@ -45,7 +45,7 @@ export class ConnectClient {
       last = await this.status(name)
       return (typeof wanted === 'string' ? last.connector.state === wanted : wanted(last)) ? last : undefined
     }
-    return until(`connector ${name} reaches its state`, reached, 60_000).catch((cause: unknown) => {
+    return until(`connector ${name} reaches its state`, reached, 15_000).catch((cause: unknown) => {
       throw new Error(`${(cause as Error).message}: ${JSON.stringify(last)}`, { cause })
     })
   }
@@ -74,7 +74,7 @@ export class ConnectClient {
       const records = await this.read(topic)
       return records.length >= count ? records : undefined
     }
-    return until(`${topic} has ${count} records`, enough, 60_000)
+    return until(`${topic} has ${count} records`, enough, 15_000)
   }
 }
 

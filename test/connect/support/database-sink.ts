@@ -1,6 +1,7 @@
 import { parseJson } from '@gregor/schemas'
 import { databasePlugins } from '../../../packages/services/connect/src/connectors/database/plugins.ts'
 import type {
+  GroupOffset,
   Guard,
   Problem,
   Schema,
@@ -59,12 +60,15 @@ export async function openTask(
   database: TestDatabase,
   topic: string,
   given: Given,
-  options: { id?: string; task?: number; topicId?: string } = {}
+  options: { id?: string; task?: number; topicId?: string; committed?: Omit<GroupOffset, 'topic' | 'partition'> } = {}
 ) {
-  const { topicId = 'first', ...identity } = options
-  const { sink, context } = await load(database, given, { id: topic.slice(0, 60), ...identity })
+  const { topicId = 'first', committed, ...identity } = options
+  const { sink, context } = await load(database, given, { id: topic.slice(0, 60), name: topic, ...identity })
   const writer = await sink.open(context)
-  const [stored] = await writer.assign([{ topic, partition: 0, topicId }], [])
+  const [stored] = await writer.assign(
+    [{ topic, partition: 0, topicId }],
+    committed ? [{ topic, partition: 0, ...committed }] : []
+  )
   let next = stored?.offset ?? 0
   return {
     details: context.details,

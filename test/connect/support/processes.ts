@@ -4,7 +4,7 @@ import type { TestCluster } from '../../support/cluster.ts'
 import { until } from '../../support/until.ts'
 
 /** Waits until a broker of the test's cluster runs the connector, and returns the id of that process. */
-function connectorProcess(cluster: TestCluster, name: string, broker = 1): Promise<number> {
+export function connectorProcess(cluster: TestCluster, name: string, broker = 1): Promise<number> {
   const runsConnector = (pid: number): boolean => {
     try {
       return readFileSync(`/proc/${pid}/environ`, 'utf8').includes(`GREGOR_CLIENT_ID=job-${name}\0`)
@@ -21,4 +21,19 @@ function connectorProcess(cluster: TestCluster, name: string, broker = 1): Promi
 
 export async function killConnector(cluster: TestCluster, name: string): Promise<void> {
   signalTask(await connectorProcess(cluster, name), 'SIGKILL')
+}
+
+/** Freezes a process at random moments, and kills it as soon as the cluster and the target are in the wanted state. */
+export async function killWhen(pid: number, what: string, isWanted: () => Promise<boolean>): Promise<void> {
+  const attempt = async (): Promise<boolean> => {
+    signalTask(pid, 'SIGSTOP')
+    let signal: NodeJS.Signals = 'SIGCONT'
+    try {
+      if (await isWanted()) signal = 'SIGKILL'
+    } finally {
+      signalTask(pid, signal)
+    }
+    return signal === 'SIGKILL'
+  }
+  await until(what, attempt, 120_000)
 }

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { setTimeout as wait } from 'node:timers/promises'
-import { type ClientContext, Cluster, dialWith, parseBootstrap, Producer } from '@gregor/client'
+import { type ClientContext, Cluster, dialWith, parseBootstrap, Producer, type SaslLogin } from '@gregor/client'
 import type { TestCluster } from '../../support/cluster.ts'
 import { http, type HttpOptions, urlOf } from '../../support/http.ts'
 import { until } from '../../support/until.ts'
@@ -25,9 +25,9 @@ export interface TestRecord {
   readonly value: unknown
 }
 
-export function clientContext(cluster: TestCluster): ClientContext {
+export function clientContext(cluster: TestCluster, sasl?: SaslLogin): ClientContext {
   return {
-    cluster: new Cluster({ bootstrap: parseBootstrap(cluster.bootstrap), dial: dialWith({ timeoutMs: 10_000 }) }),
+    cluster: new Cluster({ bootstrap: parseBootstrap(cluster.bootstrap), dial: dialWith({ timeoutMs: 10_000, sasl }) }),
     clock: { wallMs: () => Date.now(), monotonicMs: () => performance.now() },
     pause: (delayMs, signal) => wait(delayMs, undefined, { signal }).catch(() => {}),
     newId: () => 'unused',

@@ -59,7 +59,11 @@ function brokerCommands(): Command {
     )
     .addOption(numberOption('--admin-port <port>', 'first port for metrics', 9644).env('GREGOR_ADMIN_PORT'))
     .addOption(new Option('--data <folder>', 'data directory').default('./data').env('GREGOR_DATA'))
-    .addOption(new Option('--file-roots <folders>', 'comma-separated directories that connectors may use').env('GREGOR_FILE_ROOTS'))
+    .addOption(
+      new Option('--file-roots <folders>', 'comma-separated directories that connectors may use').env(
+        'GREGOR_FILE_ROOTS'
+      )
+    )
     .action(async (options: DevOptions) => {
       const { runDevCluster } = await import('./dev/command.ts')
       process.exitCode = await runDevCluster(options, (line) => console.log(line))

@@ -81,7 +81,11 @@ export async function runDevCluster(options: DevOptions, print: (line: string) =
 }
 
 const absolutePaths = (list: string): string =>
-  list.split(',').filter((path) => path.trim() !== '').map((path) => resolve(path.trim())).join(',')
+  list
+    .split(',')
+    .filter((path) => path.trim() !== '')
+    .map((path) => resolve(path.trim()))
+    .join(',')
 
 async function takenPorts(layout: LocalClusterLayout): Promise<string[]> {
   const uses: [(broker: LocalBrokerLayout) => number, string, string][] = [

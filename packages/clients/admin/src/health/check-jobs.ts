@@ -54,7 +54,10 @@ function skipObservations({ name, kind, details }: JobStatus): Observation[] {
 /** Returns the advice for a group that belongs to a connector, whose target may store offsets too. */
 export function connectorOffsetAdvice({ jobs }: Pick<Facts, 'jobs'>, group: string): string | undefined {
   const name = jobs?.value?.find((job) => job.kind === 'connector' && group === `connect-${job.name}`)?.name
-  return name && `run \`gregor connectors stop ${name}\`, and choose new offsets with \`gregor connectors offsets set ${name}\``
+  return (
+    name &&
+    `run \`gregor connectors stop ${name}\`, and choose new offsets with \`gregor connectors offsets set ${name}\``
+  )
 }
 
 function slotObservations({ name, details }: JobStatus): Observation[] {

@@ -35,7 +35,9 @@ export function checkOffsets({ groups, jobs }: Facts): CheckResult | undefined {
     condition: 'offsets-beyond-end',
     title: `${who} committed offsets beyond the end of the log`,
     detail: `group ${id} is at offset ${committedOffset}, but the log ends at ${endOffset}. Records were lost, or the offsets come from another cluster, so consumers may skip records${names}`,
-    todo: connectorOffsetAdvice({ jobs }, id) ?? `stop the consumers, and choose new offsets with \`gregor groups reset-offsets ${id} --topic ${topic}\``,
+    todo:
+      connectorOffsetAdvice({ jobs }, id) ??
+      `stop the consumers, and choose new offsets with \`gregor groups reset-offsets ${id} --topic ${topic}\``,
     subjects: [...ahead.map((group) => ({ type: 'group', group: group.id }) as const), partitionSubject(ahead[0])]
   }
   return { summary: '', observations: [observation] }

@@ -59,7 +59,8 @@ async function otherAdminPorts(node: HttpNode): Promise<ReadonlyMap<number, numb
   const ofController = async (): Promise<void> => {
     const { brokers, quorumMembers } = node.metadata.image
     if ([...quorumMembers.keys()].every((id) => brokers.has(id))) return
-    for (const { id, adminPort: port } of (await quorumState(session.cluster)).members) if (port !== null) known.set(id, port)
+    for (const { id, adminPort: port } of (await quorumState(session.cluster)).members)
+      if (port !== null) known.set(id, port)
   }
   await within(node.scheduler, LOOKUP_MS, Promise.allSettled([...lookups, ofController()]))
   session.close()

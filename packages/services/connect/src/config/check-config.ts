@@ -32,7 +32,12 @@ export function checkConfig(given: ReadonlyMap<string, string>): Problem[] {
   return [...specific, ...unknown.flatMap((name) => unknownKeyProblem(name, plugin, keys, config) ?? [])]
 }
 
-function unknownKeyProblem(key: string, plugin: Plugin, keys: readonly ConfigKey[], config: Config): Problem | undefined {
+function unknownKeyProblem(
+  key: string,
+  plugin: Plugin,
+  keys: readonly ConfigKey[],
+  config: Config
+): Problem | undefined {
   const [fixed, renamed] = [plugin.fixedKeys?.get(key), plugin.renamedKeys?.get(key)]
   if (fixed !== undefined)
     return config.string(key).toLowerCase() === fixed

@@ -42,7 +42,11 @@ export class Config {
     const given = this.given.get(name)
     const value = (key?.type === 'PASSWORD' ? given : given?.trim()) ?? key?.default
     const lower = value?.toLowerCase() ?? ''
-    return key?.synonyms?.get(lower) ?? key?.choices?.find((choice) => choice.toLowerCase() === value?.toLowerCase()) ?? value
+    return (
+      key?.synonyms?.get(lower) ??
+      key?.choices?.find((choice) => choice.toLowerCase() === value?.toLowerCase()) ??
+      value
+    )
   }
 
   string(name: string): string {

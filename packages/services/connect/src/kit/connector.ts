@@ -67,7 +67,9 @@ export interface TaskContext extends ConnectorContext {
 }
 
 /** A sink's record, or input that a source cannot parse, with its place, such as `orders.csv, line 7`. */
-export type RejectedRecord = SinkRecord | { readonly place: string; readonly bytes: Uint8Array; readonly headers?: readonly Header[] }
+export type RejectedRecord =
+  | SinkRecord
+  | { readonly place: string; readonly bytes: Uint8Array; readonly headers?: readonly Header[] }
 
 interface Program {
   /** Connects to the other system and checks permissions and settings. It changes nothing. */
@@ -116,12 +118,18 @@ export interface AssignedPartition extends TopicPartition {
   readonly topicId: string
 }
 
+export interface GroupOffset extends KafkaOffset {
+  /** Set if the offset was not committed by a task, but by the offsets API, a tool or Kafka Connect. */
+  readonly isExternal?: boolean
+}
+
 export interface SinkWriter {
   /**
    * Called before the first record of these partitions, with the group's offsets where it has any. Returns the next
-   * offsets of the partitions for which the target knows better.
+   * offsets of the partitions for which the target knows better. The next batch has no records, and its `ends` are the
+   * offsets at which the task starts.
    */
-  assign(partitions: readonly AssignedPartition[], committed: readonly KafkaOffset[]): Promise<readonly KafkaOffset[]>
+  assign(partitions: readonly AssignedPartition[], committed: readonly GroupOffset[]): Promise<readonly KafkaOffset[]>
   /**
    * Returns the offsets below which all records are durable: `batch.ends`, unless the writer buffers. An empty batch
    * arrives at least once a second. After a RecordError, nothing of the batch may have been written. The runtime then

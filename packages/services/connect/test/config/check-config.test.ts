@@ -76,7 +76,9 @@ test.each<[Record<string, string>, string | undefined]>([
 })
 
 test('accepts another name of a choice', () => {
-  expect(check({ 'connector.class': 'io.confluent.connect.jdbc.JdbcSinkConnector', 'db.timezone': 'Etc/UTC' })).toEqual([])
+  expect(check({ 'connector.class': 'io.confluent.connect.jdbc.JdbcSinkConnector', 'db.timezone': 'Etc/UTC' })).toEqual(
+    []
+  )
   expect(configOf({ 'connector.class': 'file-sink', format: 'JSONL' }).config.string('format')).toBe('json')
 })
 

@@ -68,7 +68,10 @@ async function checkEnds(request: HttpRequest, offsets: readonly KafkaOffset[]):
   const beyond = ends.find((end, at) => offsets[at]!.offset > end.offset)
   if (beyond === undefined) return
   const { topic, partition, offset } = beyond
-  throw new HttpError(400, `Partition ${partition} of topic ${topic} ends at offset ${offset}. Choose an offset up to that one.`)
+  throw new HttpError(
+    400,
+    `Partition ${partition} of topic ${topic} ends at offset ${offset}. Choose an offset up to that one.`
+  )
 }
 
 function changeOf({ node }: HttpRequest, given: SourceOffset): TopicPartition & { readonly offset: number | null } {

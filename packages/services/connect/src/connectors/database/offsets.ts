@@ -1,18 +1,18 @@
 import { asError } from '@gregor/base'
-import type { AssignedPartition, KafkaOffset } from '../../kit/index.ts'
+import type { AssignedPartition, GroupOffset, KafkaOffset } from '../../kit/index.ts'
 import type { Database, TableName } from './database.ts'
 
 export const offsetsTable: TableName = { schema: undefined, table: 'gregor_connect_offsets' }
 
 const DEFINITION = `(
-  connector_id varchar(128) NOT NULL,
+  connector varchar(255) NOT NULL,
   topic_id varchar(64) NOT NULL,
   partition_id integer NOT NULL,
-  connector varchar(255) NOT NULL,
   topic varchar(255) NOT NULL,
   epoch bigint NOT NULL,
   next_offset bigint,
-  PRIMARY KEY (connector_id, topic_id, partition_id))`
+  connector_id varchar(128),
+  PRIMARY KEY (connector, topic_id, partition_id))`
 
 /** Returns whether the user can use the offsets table, or create it. */
 export async function canStoreOffsets(database: Database): Promise<boolean> {
@@ -58,30 +58,33 @@ export class StoredOffsets {
     return new StoredOffsets(database, { id, name })
   }
 
-  /** Fences earlier owners of these partitions, and returns the offsets that they have stored. */
-  async claim(partitions: readonly AssignedPartition[]): Promise<KafkaOffset[]> {
+  /** Fences earlier owners of these partitions, and returns the stored offsets that take precedence over the group's. */
+  async claim(partitions: readonly AssignedPartition[], committed: readonly GroupOffset[]): Promise<KafkaOffset[]> {
     if (partitions.length === 0) return []
     const database = this.#database
     const { id, name } = this.#connector
     const text = (value: string): string => database.literal(value)
     const values = partitions.map(
-      ({ topic, topicId, partition }) =>
-        `(${text(id)}, ${text(topicId)}, ${partition}, ${text(name.slice(0, 255))}, ${text(topic)}, 1)`
+      ({ topic, topicId, partition }) => `(${text(name)}, ${text(topicId)}, ${partition}, ${text(topic)}, 1)`
     )
     await database.query('BEGIN')
     await database.query(
-      `INSERT INTO ${offsetsTable.table} (connector_id, topic_id, partition_id, connector, topic, epoch)
-       VALUES ${values.join(', ')} ${database.onConflict('connector_id, topic_id, partition_id')} epoch = ${offsetsTable.table}.epoch + 1`
+      `INSERT INTO ${offsetsTable.table} (connector, topic_id, partition_id, topic, epoch)
+       VALUES ${values.join(', ')} ${database.onConflict('connector, topic_id, partition_id')} epoch = ${offsetsTable.table}.epoch + 1`
     )
     const { rows } = await database.query(
-      `SELECT topic_id, partition_id, epoch, next_offset FROM ${offsetsTable.table} WHERE connector_id = ${text(id)}`
+      `SELECT topic_id, partition_id, epoch, next_offset, connector_id FROM ${offsetsTable.table} WHERE connector = ${text(name)}`
     )
     await database.commit()
     const stored = new Map(rows.map((row) => [`${row[0]} ${row[1]}`, row]))
+    const inGroup = new Map(committed.map((one) => [`${one.topic} ${one.partition}`, one]))
     return partitions.flatMap(({ topic, topicId, partition }) => {
-      const [, , epoch, offset] = stored.get(`${topicId} ${partition}`)!
+      const [, , epoch, offset, storedId] = stored.get(`${topicId} ${partition}`)!
       this.#claims.set(`${topic} ${partition}`, { topicId, epoch: epoch! })
-      return offset === null ? [] : [{ topic, partition, offset: Number(offset) }]
+      const ofGroup = inGroup.get(`${topic} ${partition}`)
+      // A missing offset has either expired or been reset, and a reset changes the connector's id.
+      const isCurrent = ofGroup === undefined ? storedId === id : ofGroup.isExternal !== true
+      return offset === null || !isCurrent ? [] : [{ topic, partition, offset: Number(offset) }]
     })
   }
 
@@ -93,10 +96,11 @@ export class StoredOffsets {
       const { topicId, epoch } = this.#claims.get(`${topic} ${partition}`)!
       return `(topic_id = ${database.literal(topicId)} AND partition_id = ${partition} AND epoch = ${BigInt(epoch)})`
     })
+    const { id, name } = this.#connector
     const cases = ends.map(({ offset }, index) => `WHEN ${conditions[index]} THEN ${offset}`)
     const { count } = await database.query(
-      `UPDATE ${offsetsTable.table} SET next_offset = CASE ${cases.join(' ')} END
-       WHERE connector_id = ${database.literal(this.#connector.id)} AND (${conditions.join(' OR ')})`
+      `UPDATE ${offsetsTable.table} SET next_offset = CASE ${cases.join(' ')} END, connector_id = ${database.literal(id)}
+       WHERE connector = ${database.literal(name)} AND (${conditions.join(' OR ')})`
     )
     if (count !== ends.length) {
       throw new Error(`Another task has taken over a partition, or its row in ${offsetsTable.table} was deleted.`)

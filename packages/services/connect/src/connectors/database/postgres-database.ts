@@ -1,5 +1,16 @@
 import { RecordError } from '../../kit/index.ts'
-import { type Cell, type Column, type ColumnKind, type Database, type Permission, type Row, type RowSet, type Table, type TableName, tableText } from './database.ts'
+import {
+  type Cell,
+  type Column,
+  type ColumnKind,
+  type Database,
+  type Permission,
+  type Row,
+  type RowSet,
+  type Table,
+  type TableName,
+  tableText
+} from './database.ts'
 
 export interface PostgresConnection {
   query(sql: string, parameters?: readonly Cell[]): Promise<{ readonly rows: Cell[][]; readonly count: number }>

@@ -44,7 +44,12 @@ export async function validateTarget(config: Config, settings: Settings, databas
   return problems
 }
 
-async function tableProblem(settings: Settings, database: Database, name: TableName, table: Table | undefined): Promise<string | undefined> {
+async function tableProblem(
+  settings: Settings,
+  database: Database,
+  name: TableName,
+  table: Table | undefined
+): Promise<string | undefined> {
   if (table === undefined) {
     if (!settings.canCreate) return missingTableMessage(name, settings)
     const isCreatable = await database.canCreate(name)

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import {
   type AssignedPartition,
+  type GroupOffset,
   type KafkaOffset,
   RecordError,
   type SinkBatch,
@@ -60,8 +61,11 @@ export class DatabaseWriter implements SinkWriter {
     return new DatabaseWriter(context, settings, database, offsets)
   }
 
-  async assign(partitions: readonly AssignedPartition[]): Promise<readonly KafkaOffset[]> {
-    return (await this.#offsets?.claim(partitions)) ?? []
+  async assign(
+    partitions: readonly AssignedPartition[],
+    committed: readonly GroupOffset[]
+  ): Promise<readonly KafkaOffset[]> {
+    return (await this.#offsets?.claim(partitions, committed)) ?? []
   }
 
   async write({ records, ends }: SinkBatch): Promise<readonly KafkaOffset[]> {

@@ -40,7 +40,10 @@ export const fileSinkPlugins: readonly Plugin[] = [
     doc: "The S3 sink with the keys, defaults and object names of Confluent's connector.",
     keys: confluentKeys,
     tuningKeys: confluentTuningKeys,
-    fixedKeys: new Map([['connect.meta.data', 'false'], ['enhanced.avro.schema.support', 'false']]),
+    fixedKeys: new Map([
+      ['connect.meta.data', 'false'],
+      ['enhanced.avro.schema.support', 'false']
+    ]),
     check: checkConfluent,
     load: () => loadS3(confluentSettings)
   }

@@ -8,7 +8,10 @@ export async function openReader(config: Config): Promise<FileReader> {
   const blockBytesMax = config.number('block.max.bytes')
   if (format === 'avro') return (await import('../../formats/read/avro.ts')).avroReader(blockBytesMax)
   if (format === 'parquet') return (await import('../../formats/read/parquet/reader.ts')).parquetReader(blockBytesMax)
-  const text = { encoding: config.optional('file.encoding') || undefined, lineBytesMax: config.number('line.max.bytes') }
+  const text = {
+    encoding: config.optional('file.encoding') || undefined,
+    lineBytesMax: config.number('line.max.bytes')
+  }
   if (format === 'jsonl') return (await import('../../formats/read/json-lines.ts')).jsonLinesReader(text)
   const types = parseColumnTypes(config.list('csv.column.types'))
   if (!types.ok) throw new Error(`csv.column.types has the malformed item ${types.error}.`)

@@ -149,8 +149,7 @@ function check(config: Config): Problem[] {
       'csv.column.types',
       `Expected each column once, as NAME:TYPE, but found ${JSON.stringify(types.error)}. The types are ${typeNames.join(', ')}.`
     )
-  else if (
-isSet('csv.date.order') && ![...types.value.values()].some(hasDate))
+  else if (isSet('csv.date.order') && ![...types.value.values()].some(hasDate))
     report('csv.date.order', 'csv.date.order has no effect unless csv.column.types declares a date or a timestamp.')
   return problems
 }

@@ -1,5 +1,11 @@
 import { type FileReader, type FileRow, fileStart, type Position, UnreadableFile } from '../../formats/read/reader.ts'
-import { type ConnectRecord, DataLossError, RecordError, type RejectedRecord, type TaskContext } from '../../kit/index.ts'
+import {
+  type ConnectRecord,
+  DataLossError,
+  RecordError,
+  type RejectedRecord,
+  type TaskContext
+} from '../../kit/index.ts'
 import type { FileEntry, Transport } from '../../transports/index.ts'
 import { isSameVersion, type Progress } from './progress.ts'
 import { headersOf, recordMaker } from './records.ts'
@@ -16,7 +22,11 @@ export interface Reading {
   readonly reader: FileReader
 }
 
-export const wholeFile = (name: string): RejectedRecord => ({ place: name, bytes: new Uint8Array(), headers: headersOf(name) })
+export const wholeFile = (name: string): RejectedRecord => ({
+  place: name,
+  bytes: new Uint8Array(),
+  headers: headersOf(name)
+})
 
 /** Yields the records of a file. If the file changes, it ends early, and the caller waits until the file is stable. */
 export async function* readFile(
@@ -55,7 +65,11 @@ export async function* readFile(
   }
 
   try {
-    if (earlier?.fileChecksum !== undefined && earlier.size === size && earlier.fileChecksum === (await file.checksum())) {
+    if (
+      earlier?.fileChecksum !== undefined &&
+      earlier.size === size &&
+      earlier.fileChecksum === (await file.checksum())
+    ) {
       await file.check()
       yield { records: [], progress: { ...earlier, modifiedMs } }
       return
@@ -75,10 +89,7 @@ export async function* readFile(
     if (error instanceof FileChanged || !isSameVersion(await transport.stat(name).catch(() => entry), entry)) return
     if (!(error instanceof UnreadableFile)) throw error
     const rest = position.line > 0 ? ` after line ${position.line}` : ''
-    await context.reject(
-      wholeFile(name),
-      new RecordError(`The file cannot be read${rest}: ${error.message}.`)
-    )
+    await context.reject(wholeFile(name), new RecordError(`The file cannot be read${rest}: ${error.message}.`))
     yield step([], 'failed')
   }
 }

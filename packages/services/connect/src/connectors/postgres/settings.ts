@@ -13,8 +13,14 @@ export const publicationNameOf = (config: Config): string => nameOf(config, 'pub
 /** A slot belongs to the server, not to one of its databases. */
 export function slotClaimOf(config: Config): { key: string; what: string } | undefined {
   if (config.string('snapshot.mode') === 'initial_only') return undefined
-  const host = config.string('database.hostname').toLowerCase().replace(/^localhost$/, '127.0.0.1')
-  return { key: 'slot.name', what: `replication slot ${slotNameOf(config)} on ${host}:${config.number('database.port')}` }
+  const host = config
+    .string('database.hostname')
+    .toLowerCase()
+    .replace(/^localhost$/, '127.0.0.1')
+  return {
+    key: 'slot.name',
+    what: `replication slot ${slotNameOf(config)} on ${host}:${config.number('database.port')}`
+  }
 }
 
 export const hasDebeziumSchemas = (config: Config): boolean => config.string('schema.style') === 'debezium'

@@ -38,5 +38,4 @@ export const isPlainlyWindows1252 = (line: Buffer): boolean =>
  * its accented letters is followed by a sign, as in „Spaß“ or "CAFÉ’S". These give rare characters, which are excluded.
  */
 export const isPlainlyUtf8 = (line: Buffer): boolean =>
-  isUtf8(line) &&
-  !/[\u0240-\u02ff\u0700-\u07ff]|[A-Za-z][\u0370-\u06ff]/.test(line.toString())
+  isUtf8(line) && !/[\u0240-\u02ff\u0700-\u07ff]|[A-Za-z][\u0370-\u06ff]/.test(line.toString())

@@ -44,7 +44,11 @@ export type FileRow = GoodRow | BadRow
  * Yields groups of rows of bounded size. Errors of `file.read` pass through unchanged. `onTitle` gets the line of the
  * header if text above it is skipped.
  */
-export type FileReader = (file: InputFile, from: Position, onTitle?: (headerLine: number) => void) => AsyncIterable<readonly FileRow[]>
+export type FileReader = (
+  file: InputFile,
+  from: Position,
+  onTitle?: (headerLine: number) => void
+) => AsyncIterable<readonly FileRow[]>
 
 /** The rest of a file cannot be read, and reading it again would not help. The message gives the cause. */
 export class UnreadableFile extends Error {

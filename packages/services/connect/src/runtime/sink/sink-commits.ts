@@ -1,20 +1,23 @@
 import { Semaphore } from '@gregor/base'
 import { checked, fetchCommitted, partitionText, retry, unlessFailed } from '@gregor/client'
-import type { AssignedPartition, KafkaOffset } from '../../kit/index.ts'
+import type { AssignedPartition, GroupOffset, KafkaOffset } from '../../kit/index.ts'
 import type { PlacedRecord } from '../output-topics.ts'
 import type { StateRecord } from '../stored-offsets.ts'
 import type { TaskParts } from '../task-parts.ts'
 
 /** An offset's metadata names its topic's id, so that it is never applied to a new topic with the same name. */
 const TOPIC_ID_PREFIX = 'topicId='
+/** The group has no members, so an offset expires unless it is committed again within `offsets.retention.minutes`. */
+const REFRESH_INTERVAL_MS = 30_000
 
 /** Writes a sink's offsets, state and dead letters. It uses transactions, because a fenced task cannot commit them. */
 export class SinkCommits {
   readonly #parts: Pick<TaskParts, 'kafka' | 'producer'>
   readonly #oneAtATime = new Semaphore(1)
   readonly #topicIds = new Map<string, string>()
-  readonly #durable = new Map<string, number>()
+  readonly #durable = new Map<string, KafkaOffset>()
   readonly #uncommitted = new Map<string, KafkaOffset>()
+  #refreshedAtMs = -Infinity
   #failure: { readonly error: unknown } | undefined
 
   constructor(parts: Pick<TaskParts, 'kafka' | 'producer'>) {
@@ -26,7 +29,7 @@ export class SinkCommits {
   }
 
   /** Returns the group's offsets. Call this before `advance` gets offsets of these partitions. */
-  async load(partitions: readonly AssignedPartition[]): Promise<KafkaOffset[]> {
+  async load(partitions: readonly AssignedPartition[]): Promise<GroupOffset[]> {
     const { kafka } = this.#parts
     for (const { topic, topicId } of partitions) this.#topicIds.set(topic, topicId)
     const offsets = await retry(kafka, async () => {
@@ -35,27 +38,31 @@ export class SinkCommits {
       checked(found.errorCode, `The offsets of group ${kafka.groupId} cannot be read`)
       return found.offsets
     })
-    return offsets
-      .filter(
-        ({ topic, metadata = '' }) => !metadata.startsWith(TOPIC_ID_PREFIX) || metadata === this.#metadataOf(topic)
-      )
-      .map(({ topic, partition, offset }) => ({ topic, partition, offset }))
+    return offsets.flatMap(({ topic, partition, offset, metadata = '' }) => {
+      const isExternal = !metadata.startsWith(TOPIC_ID_PREFIX)
+      return isExternal || metadata === this.#metadataOf(topic) ? [{ topic, partition, offset, isExternal }] : []
+    })
   }
 
   /** Notes the offsets below which all records are durable. */
   advance(offsets: readonly KafkaOffset[]): void {
     for (const { topic, partition, offset } of offsets) {
       const name = partitionText({ topic, partition })
-      if (offset <= (this.#durable.get(name) ?? -1)) continue
-      this.#durable.set(name, offset)
-      this.#uncommitted.set(name, { topic, partition, offset })
+      if (offset <= (this.#durable.get(name)?.offset ?? -1)) continue
+      const next = { topic, partition, offset }
+      this.#durable.set(name, next)
+      this.#uncommitted.set(name, next)
     }
   }
 
   commitOffsets(): Promise<void> {
     const { kafka, producer } = this.#parts
     return this.#transaction(() => {
-      const offsets = Array.from(this.#uncommitted.values(), (at) => ({ ...at, metadata: this.#metadataOf(at.topic) }))
+      const nowMs = kafka.clock.monotonicMs()
+      const isRefresh = nowMs - this.#refreshedAtMs >= REFRESH_INTERVAL_MS
+      if (isRefresh) this.#refreshedAtMs = nowMs
+      const due = isRefresh ? this.#durable : this.#uncommitted
+      const offsets = Array.from(due.values(), (at) => ({ ...at, metadata: this.#metadataOf(at.topic) }))
       this.#uncommitted.clear()
       return producer.sendOffsets(kafka.groupId, offsets)
     })

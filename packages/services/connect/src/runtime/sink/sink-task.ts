@@ -95,7 +95,7 @@ export class SinkTask {
   }
 
   async #assign(partitions: readonly AssignedPartition[], writer: SinkWriter, isFirst: boolean): Promise<void> {
-    const { kafka, context, stored } = this.#parts
+    const { kafka, context } = this.#parts
     const committed = await this.#commits.load(partitions)
     const ofTarget = await writer.assign(partitions, committed)
     const known = [...ofTarget, ...without(committed, ofTarget)]
@@ -106,11 +106,14 @@ export class SinkTask {
         readCommitted: true
       })
     )
-    this.#consumer.assign([...known, ...fresh])
+    const starts = [...known, ...fresh].map(({ topic, partition, offset }) => ({ topic, partition, offset }))
+    this.#consumer.assign(starts)
+    // This write fails if a successor has started, so the target never stores a position that is out of date.
+    const topics = new Set(partitions.map(({ topic }) => topic))
+    await this.#commits.writeState(Array.from(topics, (topic) => topicRecord(topic, true)))
+    await writer.write({ records: [], ends: starts })
     // Committing the first positions shows the lag, and reveals records that retention deletes before the first write.
-    this.#commits.advance([...known, ...fresh])
-    const unlisted = new Set(partitions.map(({ topic }) => topic).filter((topic) => !stored.topics.includes(topic)))
-    await this.#commits.writeState(Array.from(unlisted, (topic) => topicRecord(topic, true)))
+    this.#commits.advance(starts)
     await this.#commits.commitOffsets()
   }
 

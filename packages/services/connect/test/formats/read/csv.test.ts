@@ -98,7 +98,10 @@ test('a date that ends with the year is read if its order is known', async () =>
 })
 
 test('a stray quote in the first row is not mistaken for a second header', async () => {
-  expect(await textsOf('id,name\n1,5" disk\n2,b\n')).toEqual([containing('line 2 has a quote'), '{"id":"2","name":"b"}'])
+  expect(await textsOf('id,name\n1,5" disk\n2,b\n')).toEqual([
+    containing('line 2 has a quote'),
+    '{"id":"2","name":"b"}'
+  ])
 })
 
 test('a byte that is not UTF-8 rejects only its row, also late in a large file', async () => {
@@ -155,7 +158,9 @@ test('a row of totals is rejected only at the end of the file', async () => {
 
 test('a number with two readings is rejected until the decimal mark is known', async () => {
   const content = 'name;amount\na;1.230\n'
-  expect(await textsOf(content, typed)).toEqual([containing('could be 1.230 or 1230; set csv.decimal.mark=point or csv.decimal.mark=comma')])
+  expect(await textsOf(content, typed)).toEqual([
+    containing('could be 1.230 or 1230; set csv.decimal.mark=point or csv.decimal.mark=comma')
+  ])
   expect(await textsOf(content, { ...typed, 'csv.decimal.mark': 'comma' })).toEqual(['{"name":"a","amount":1230.00}'])
 })
 

@@ -47,7 +47,11 @@ const fieldLists = [
   writes('field.exclude.list', 'The fields not to write, each as FIELD or TOPIC:FIELD.', { type: 'LIST' })
 ]
 const timeZone = (name: string): ConfigKey =>
-  writes(name, 'The time zone of timestamps in columns without a zone.', { default: 'UTC', choices: ['UTC'], synonyms: new Map(['etc/utc', 'gmt', 'etc/gmt', 'z', '+00:00'].map((zone) => [zone, 'UTC'])) })
+  writes(name, 'The time zone of timestamps in columns without a zone.', {
+    default: 'UTC',
+    choices: ['UTC'],
+    synonyms: new Map(['etc/utc', 'gmt', 'etc/gmt', 'z', '+00:00'].map((zone) => [zone, 'UTC']))
+  })
 
 const nameFormat = tables(
   'table.name.format',

@@ -86,5 +86,6 @@ export class Mapping {
   }
 }
 
+/** The old row cannot supply the value, because its delete may be in another partition and already be applied. */
 const VALUE_OF_OTHER_KEY =
-  "The row's key has changed, and the source did not send this large value. Set REPLICA IDENTITY FULL on the source table."
+  "The row's key has changed, and the source did not send this large value. Set REPLICA IDENTITY FULL on the source table, and update the row there so that all its values are sent again. Then skip this record."

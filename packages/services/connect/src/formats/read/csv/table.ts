@@ -145,7 +145,8 @@ export class Table {
       (cells): cells is string[] => cells !== undefined && cells.some((cell, at) => cell !== names[at])
     )
     const numbers = new NumberReader(separator, decimalMark)
-    for (const { index } of this.#columns.filter(isNumberType)) for (const cells of rows) numbers.learnFrom(cells[index] ?? '')
+    for (const { index } of this.#columns.filter(isNumberType))
+      for (const cells of rows) numbers.learnFrom(cells[index] ?? '')
     const columns = this.#columns.filter(({ field }) => !types.has(field!))
     return decimalColumns({ separator, mark: numbers.mark, columns, rows })
   }
