@@ -10,10 +10,16 @@ export interface TopicLayout {
   readonly placement: () => KeyPlacement
 }
 
-/** Computes Java's String.hashCode of the key, removes the sign, and returns the result modulo the partition count. */
-export function partitionFor(key: string, partitionCount: number, placement: KeyPlacement = 'kafka'): number {
+/** Computes Java's String.hashCode. */
+export function javaHashCode(text: string): number {
   let hash = 0
-  for (let index = 0; index < key.length; index++) hash = (Math.imul(hash, 31) + key.charCodeAt(index)) | 0
+  for (let index = 0; index < text.length; index++) hash = (Math.imul(hash, 31) + text.charCodeAt(index)) | 0
+  return hash
+}
+
+/** Hashes the key as Java does, removes the sign, and returns the result modulo the partition count. */
+export function partitionFor(key: string, partitionCount: number, placement: KeyPlacement = 'kafka'): number {
+  const hash = javaHashCode(key)
   // The mask also turns the absolute value of Integer.MIN_VALUE into 0, as Kafka's Utils.abs does.
   return ((placement === 'kafka' ? Math.abs(hash) : hash) & 0x7fffffff) % partitionCount
 }

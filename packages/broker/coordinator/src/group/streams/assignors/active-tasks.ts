@@ -1,0 +1,52 @@
+import { compareLoad, LoadOrder } from './load-order.ts'
+import { addLoad, leastLoadedThread, type Model, type Task, type Thread } from './model.ts'
+
+/** Gives every task an owner. The numbers of active tasks of any two members differ by at most one. */
+export function placeActiveTasks({ tasks, threads, processes }: Model): void {
+  const quota = Math.floor(tasks.length / threads.length)
+  // The number of threads that may still take one task more than the quota.
+  let extras = tasks.length % threads.length
+
+  const place = (open: readonly Task[], choose: (task: Task) => Thread | undefined): Task[] =>
+    open.filter((task) => {
+      const thread = choose(task)
+      if (thread === undefined || thread.load > quota || (thread.load === quota && extras === 0)) return true
+      if (thread.load === quota) extras--
+      addLoad(thread, 1)
+      task.copies.push(thread)
+      return false
+    })
+
+  // In partition order, a member above its quota gives up tasks of every subtopology, not all tasks of the last one.
+  let open = tasks.toSorted((left, right) => left.partition - right.partition)
+  open = place(open, (task) => task.formerOwner)
+  open = place(open, (task) => leastLoaded(task.formerStandbys))
+  open = place(open, (task) => leastLoaded(withRecentState(task).map(siblingOf)))
+  open = place(open, (task) => leastLoaded(task.reports.map(({ thread }) => siblingOf(thread))))
+  if (open.length === 0) return
+
+  // In subtopology order, the tasks of each subtopology are spread over the members.
+  const order = new LoadOrder(processes)
+  tasks.forEach(({ copies }) => {
+    if (copies.length > 0) return
+    copies.push(order.threads[0]!)
+    order.addLoad(copies[0]!, 1)
+  })
+}
+
+/** The threads whose process has up-to-date state of a task on its disk, or else the most recent state. */
+function withRecentState({ stateful, formerOwner, formerStandbys, reports }: Task): Thread[] {
+  if (!stateful) return []
+  const newest = reports.filter(({ offset }) => offset === reports[0]!.offset).map(({ thread }) => thread)
+  return newest.concat(formerStandbys, formerOwner ?? [])
+}
+
+const siblingOf = (thread: Thread): Thread => leastLoadedThread(thread.process)
+
+function leastLoaded(threads: readonly Thread[]): Thread | undefined {
+  let least = threads[0]
+  for (let index = 1; index < threads.length; index++) {
+    if (compareLoad(threads[index]!, least!) < 0) least = threads[index]
+  }
+  return least
+}

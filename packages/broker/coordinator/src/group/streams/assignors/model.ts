@@ -1,0 +1,134 @@
+import { compareText } from '../../consumer/assignors/assignor.ts'
+import type { SizedSubtopology } from '../topology/sizing.ts'
+import type { TaskOffsets, Tasks, TaskSet } from './tasks.ts'
+
+export interface StickyMember {
+  readonly memberId: string
+  readonly processId: string
+  readonly tags: readonly { readonly key: string; readonly value: string }[]
+  /** The member's part of the previous target assignment. */
+  readonly previous: Tasks
+  /** The active tasks that the member runs. They differ from `previous` while a task is warming up elsewhere. */
+  readonly running?: TaskSet
+  readonly offsets: TaskOffsets
+}
+
+export interface StickyInput {
+  readonly members: readonly StickyMember[]
+  readonly subtopologies: ReadonlyMap<string, SizedSubtopology>
+  readonly standbyReplicas: number
+  /** The keys of the client tags to spread the copies of a task over, the most important first. */
+  readonly rackAwareTags: readonly string[]
+}
+
+/** An instance of the application. Its threads share a state directory. */
+export interface Process {
+  /** The position in the order of member ids, which breaks ties. */
+  readonly rank: number
+  readonly threads: Thread[]
+  /** The value of each rack-aware tag. */
+  readonly tags: readonly (string | undefined)[]
+  /** The number of tasks of all threads, in any role. */
+  load: number
+}
+
+export interface Thread {
+  readonly member: StickyMember
+  readonly process: Process
+  load: number
+}
+
+export interface Task {
+  readonly subtopologyId: string
+  readonly partition: number
+  readonly stateful: boolean
+  formerOwner: Thread | undefined
+  readonly formerStandbys: Thread[]
+  /** The threads that report state of this task on their disk, the most recent state first. */
+  readonly reports: { readonly thread: Thread; readonly offset: number }[]
+  /** The result: the thread of the active task, followed by the threads of its standbys. */
+  readonly copies: Thread[]
+}
+
+/** The assignor's working state. Nothing in it depends on the order of the input. */
+export interface Model {
+  readonly processes: readonly Process[]
+  readonly threads: readonly Thread[]
+  /** Sorted by subtopology and then by partition. */
+  readonly tasks: readonly Task[]
+}
+
+export function buildModel({ members, subtopologies, rackAwareTags }: StickyInput): Model {
+  const tasks: Task[] = []
+  const tasksById = new Map<string, Task[]>()
+  for (const subtopologyId of [...subtopologies.keys()].sort()) {
+    const { taskCount, stateful } = subtopologies.get(subtopologyId)!
+    const first = tasks.length
+    for (let partition = 0; partition < taskCount; partition++) {
+      tasks.push({
+        subtopologyId,
+        partition,
+        stateful,
+        formerOwner: undefined,
+        formerStandbys: [],
+        reports: [],
+        copies: []
+      })
+    }
+    tasksById.set(subtopologyId, tasks.slice(first))
+  }
+
+  const processes = new Map<string, Process>()
+  const sorted = members.toSorted((left, right) => compareText(left.memberId, right.memberId))
+  const threads = sorted.map((member) => {
+    let process = processes.get(member.processId)
+    if (process === undefined) {
+      const tags = rackAwareTags.map((tag) => member.tags.find(({ key }) => key === tag)?.value)
+      process = { rank: processes.size, threads: [], tags, load: 0 }
+      processes.set(member.processId, process)
+    }
+    const thread = { member, process, load: 0 }
+    process.threads.push(thread)
+    addHistory(thread, tasksById)
+    return thread
+  })
+  return { processes: [...processes.values()], threads, tasks }
+}
+
+function addHistory(thread: Thread, tasksById: ReadonlyMap<string, readonly Task[]>): void {
+  const { previous, running, offsets } = thread.member
+  const each = (set: TaskSet, visit: (task: Task) => void): void =>
+    set.forEach((partitions, subtopologyId) => {
+      const tasks = tasksById.get(subtopologyId) ?? []
+      for (let index = 0; index < partitions.length; index++) {
+        const task = tasks[partitions[index]!]
+        if (task !== undefined) visit(task)
+      }
+    })
+  each(previous.active, (task) => (task.formerOwner ??= thread))
+  each(previous.standby, (task) => task.formerStandbys.push(thread))
+  each(previous.warmup, (task) => task.formerStandbys.push(thread))
+  if (running !== undefined) each(running, (task) => addReport(task, thread, Infinity))
+  offsets.forEach(({ subtopologyId, partition, offset }) => {
+    const task = tasksById.get(subtopologyId)?.[partition]
+    if (task !== undefined && offset >= 0) addReport(task, thread, offset)
+  })
+}
+
+function addReport({ reports, stateful }: Task, thread: Thread, offset: number): void {
+  if (!stateful) return
+  let index = reports.length
+  for (; index > 0 && reports[index - 1]!.offset < offset; index--) reports[index] = reports[index - 1]!
+  reports[index] = { thread, offset }
+}
+
+export function addLoad(thread: Thread, change: number): void {
+  thread.load += change
+  thread.process.load += change
+}
+
+export function leastLoadedThread({ threads }: Process): Thread {
+  let least = threads[0]!
+  for (let index = 1; index < threads.length; index++) if (threads[index]!.load < least.load) least = threads[index]!
+  return least
+}

@@ -1,0 +1,125 @@
+import { LoadOrder } from './load-order.ts'
+import { addLoad, type Model, type Process, type Task, type Thread } from './model.ts'
+
+/**
+ * Gives every stateful task `replicas` standbys, each in a process of its own. Standbys start where their state already
+ * is, and only move if that spreads the task over more tag values or evens out the load. An assignment therefore stays
+ * as it is when it is computed again for the same members.
+ */
+export function placeStandbyTasks({ tasks, processes }: Model, replicas: number): void {
+  const stateful = tasks.filter((task) => task.stateful)
+  stateful.forEach((task) => keepStandbys(task, replicas))
+  const placement = new Placement(processes)
+  stateful.forEach(({ copies }) => {
+    while (copies.length <= replicas) placement.add(copies)
+  })
+  for (let moved = true; moved;) {
+    moved = false
+    stateful.forEach(({ copies }) => {
+      for (let index = 1; index < copies.length; index++) if (placement.improve(copies, index)) moved = true
+    })
+  }
+}
+
+function keepStandbys({ copies, formerOwner, formerStandbys, reports }: Task, replicas: number): void {
+  const keep = (thread: Thread): void => {
+    if (copies.length > replicas || holds(thread.process, copies, -1)) return
+    copies.push(thread)
+    addLoad(thread, 1)
+  }
+  if (formerOwner !== undefined) keep(formerOwner)
+  formerStandbys.forEach(keep)
+  if (copies.length <= replicas) reports.forEach(({ thread }) => keep(thread))
+}
+
+/** Whether a process has one of the copies, apart from the copy at `ignored`. */
+function holds(process: Process, copies: readonly Thread[], ignored: number): boolean {
+  for (let index = 0; index < copies.length; index++) {
+    if (index !== ignored && copies[index]!.process === process) return true
+  }
+  return false
+}
+
+class Placement {
+  readonly #order: LoadOrder
+  /** The number of different values of each tag in the group. */
+  readonly #valueCounts: readonly number[]
+
+  constructor(processes: readonly Process[]) {
+    this.#order = new LoadOrder(processes)
+    this.#valueCounts = processes[0]!.tags.map(
+      (_, tag) => new Set(processes.flatMap(({ tags }) => tags[tag] ?? [])).size
+    )
+  }
+
+  add(copies: Thread[]): void {
+    const thread = this.#best(copies, -1, this.#spreadLimit(copies, -1))
+    copies.push(thread)
+    this.#order.addLoad(thread, 1)
+  }
+
+  /** Moves the standby at `index` if there is a better thread for it. */
+  improve(copies: Thread[], index: number): boolean {
+    const from = copies[index]!
+    const spread = spreadOf(from.process, copies, index)
+    const limit = this.#spreadLimit(copies, index)
+    if (spread === limit && from.load < this.#order.threads[0]!.load + 2) return false
+    const to = this.#best(copies, index, limit)
+    if (spreadOf(to.process, copies, index) === spread && from.load < to.load + 2) return false
+    copies[index] = to
+    this.#order.addLoad(from, -1)
+    this.#order.addLoad(to, 1)
+    return true
+  }
+
+  /** The least loaded of the threads that add the most tag values to the other copies. */
+  #best(copies: readonly Thread[], ignored: number, limit: number): Thread {
+    const { threads } = this.#order
+    let best: Thread | undefined
+    let bestSpread = -1
+    for (let index = 0; index < threads.length && bestSpread < limit; index++) {
+      const thread = threads[index]!
+      const spread = spreadOf(thread.process, copies, ignored)
+      if (spread <= bestSpread || holds(thread.process, copies, ignored)) continue
+      best = thread
+      bestSpread = spread
+    }
+    return best!
+  }
+
+  /** The spread of a process that has an unused value for every tag that still has one. No process can exceed it. */
+  #spreadLimit(copies: readonly Thread[], ignored: number): number {
+    let limit = 0
+    for (let tag = 0; tag < this.#valueCounts.length; tag++) {
+      let used = 0
+      for (let index = 0; index < copies.length; index++) {
+        if (index !== ignored && isNewValue(copies[index]!.process.tags[tag], tag, copies, index, ignored)) used++
+      }
+      limit = limit * 2 + (used < this.#valueCounts[tag]! ? 1 : 0)
+    }
+    return limit
+  }
+}
+
+/** One bit for each tag in which a process differs from all copies. The first tag is the highest bit. */
+function spreadOf({ tags }: Process, copies: readonly Thread[], ignored: number): number {
+  let spread = 0
+  for (let tag = 0; tag < tags.length; tag++) {
+    spread = spread * 2 + (isNewValue(tags[tag], tag, copies, copies.length, ignored) ? 1 : 0)
+  }
+  return spread
+}
+
+/** Whether none of the first `count` copies has this value of a tag. A missing tag says nothing about the location. */
+function isNewValue(
+  value: string | undefined,
+  tag: number,
+  copies: readonly Thread[],
+  count: number,
+  ignored: number
+): boolean {
+  for (let index = 0; index < count; index++) {
+    if (index !== ignored && copies[index]!.process.tags[tag] === value) return false
+  }
+  return value !== undefined
+}

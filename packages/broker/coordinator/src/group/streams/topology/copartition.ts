@@ -1,0 +1,44 @@
+import { largest } from './repartition-sizes.ts'
+import { type Subtopology, summarize } from './topology.ts'
+
+/**
+ * Gives the repartition topics of each copartition group the size of the group, by changing `sizes`. Returns a message
+ * if the topics of a group cannot have the same size. `sizeOf` prefers the size of an existing topic to `sizes`.
+ */
+export function copartition(
+  subtopologies: readonly Subtopology[],
+  sizes: Map<string, number>,
+  sizeOf: (topic: string) => number
+): string | undefined {
+  const fixed = new Set(
+    subtopologies.flatMap(({ repartitionSourceTopics }) =>
+      repartitionSourceTopics.filter(({ partitions }) => partitions !== 0).map(({ name }) => name)
+    )
+  )
+  // Kafka applies a fixed size to every group that has only repartition topics, even if the fixed topic is not in that
+  // group. Doing the same gives an application the same topics on both. If fixed sizes differ, Kafka rejects the
+  // topology, and here each applies only to its own group.
+  const fixedSizes = new Set(Array.from(fixed, sizeOf))
+  const commonFixedSize = fixedSizes.size === 1 ? [...fixedSizes][0] : undefined
+
+  for (const { copartitionGroups, sourceTopics, repartitionSourceTopics } of subtopologies) {
+    for (const group of copartitionGroups) {
+      const repartitioned = group.repartitionSourceTopics.map((index) => repartitionSourceTopics[index]!.name)
+      const [first, ...others] = [
+        ...group.sourceTopics.map((index) => sourceTopics[index]!),
+        ...repartitioned.filter((name) => fixed.has(name))
+      ]
+      const size = first === undefined ? (commonFixedSize ?? largest(repartitioned.map(sizeOf))) : sizeOf(first)
+      const differing = others.filter((name) => sizeOf(name) !== size)
+      if (differing.length > 0) {
+        const counts = summarize([first!, ...differing].map((name) => `${name} has ${sizeOf(name)}`))
+        return (
+          `Topics that are joined must have the same number of partitions, but ${counts}. Give them the same ` +
+          'partition count, or repartition one side before the join.'
+        )
+      }
+      for (const name of repartitioned) if (!fixed.has(name)) sizes.set(name, size)
+    }
+  }
+  return undefined
+}
