@@ -257,6 +257,22 @@ test('max.message.bytes: applies both before and after recompression', async () 
   }
 })
 
+test('max.decompressed.message.bytes: rejects a compressed batch with a larger record, at the same size as Kafka', async () => {
+  // The other fields of these records take 7 bytes.
+  const sized = (bytes: number) => record('a', { key: null, value: Buffer.alloc(bytes - 7) })
+  const gzip = { compression: CompressionCodec.GZIP }
+  for (const type of ['producer', 'gzip']) {
+    const topic = await createTopic({ 'max.decompressed.message.bytes': '1000', 'compression.type': type })
+    expect(await produce(topic, [sized(1000), sized(1001)], gzip)).toMatchObject({
+      errorCode: ErrorCode.INVALID_RECORD,
+      errorMessage: expect.stringContaining('1001 bytes after decompression'),
+      recordErrors: [{ batchIndex: 1 }]
+    })
+    expect(await produce(topic, [sized(1000), sized(1000)], gzip)).toMatchObject({ errorCode: 0, baseOffset: 0 })
+    expect(await produce(topic, [sized(1001)])).toMatchObject({ errorCode: 0 })
+  }
+})
+
 describe('timestamps', () => {
   const hourMs = 3_600_000
 

@@ -74,8 +74,11 @@ export const features: readonly Feature[] = [
   { name: 'group.version', minLevel: 0, maxLevel: 1, firstLevel: 1, fixed: true },
   /** Voters are identified by their directories, and the set of voters can change at run time (KIP-853). */
   { name: 'kraft.version', minLevel: 0, maxLevel: 1, firstLevel: 1, fixed: true },
-  /** The Kafka version of the metadata: 30 is 4.3-IV0. Tools derive the release of a cluster from it. */
-  { name: 'metadata.version', minLevel: 30, maxLevel: 30, firstLevel: 30 },
+  /**
+   * The Kafka version of the metadata: 30 is 4.3-IV0, and 33 is 4.4-IV2. Tools derive the release of a cluster from it.
+   * No behavior depends on it, because the features of 4.4 that need a level have their own.
+   */
+  { name: 'metadata.version', minLevel: 30, maxLevel: 33, firstLevel: 30 },
   /** Share groups (KIP-932) and their dead-letter queues (KIP-1191). */
   {
     name: 'share.version',

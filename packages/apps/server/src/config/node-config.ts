@@ -98,6 +98,8 @@ export function toNodeConfig({ problem, ...found }: ConfigFile, sources: Variabl
   const roles = { broker: roleNames.includes('broker'), controller: roleNames.includes('controller') }
   if (!roles.broker && !roles.controller) {
     reject('process.roles', 'is required: use "broker" or "controller", or "broker,controller" for both roles')
+  } else if (!roles.controller && values['controller.quorum.auto.join.enable']) {
+    reject('controller.quorum.auto.join.enable', 'requires the controller role: add "controller" to process.roles')
   }
 
   const listeners = readListeners(values.listeners, (message) => reject('listeners', message))

@@ -53,6 +53,7 @@ function settingsOfAdditional(first: NodeConfig, index: number): [string, string
   const cordoned = values['cordoned.log.dirs']
   return [
     ['process.roles', 'broker'],
+    ['controller.quorum.auto.join.enable', undefined],
     ['node.id', String(id)],
     ['broker.id', undefined],
     ['listeners', [...clientListeners.map((each) => text(each.name, each)), text(peerListener.name, rpc)].join(',')],

@@ -337,6 +337,11 @@ controller.listener.names=CONTROLLER
     ],
     [
       'process.roles=broker,controller',
+      'process.roles=broker\ncontroller.quorum.auto.join.enable=true',
+      /controller\.quorum\.auto\.join\.enable=true: requires the controller role/
+    ],
+    [
+      'process.roles=broker,controller',
       'process.roles=controller',
       /listeners=.*: has PLAINTEXT, but a controller-only node does not serve Kafka clients/
     ],

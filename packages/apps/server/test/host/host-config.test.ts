@@ -50,6 +50,12 @@ const summary = ({ processes }: HostConfig) =>
     folders: [...config.logDirs, config.metadataDir]
   }))
 
+test('only the first process joins the quorum automatically', () => {
+  const key = 'controller.quorum.auto.join.enable'
+  const { processes } = read({ 'gregor.processes': '2', [key]: 'true' })
+  expect(processes.map(({ config }) => config.values[key])).toEqual([true, false])
+})
+
 test('gregor.processes: the first process runs the configured node, and the others each run an additional broker', () => {
   expect(summary(read({ 'gregor.processes': '3' }))).toEqual([
     {

@@ -18,6 +18,7 @@ import { IncrementalAlterConfigsApi } from '@gregor/protocol/messages/incrementa
 import { RemoveRaftVoterApi } from '@gregor/protocol/messages/remove-raft-voter'
 import { RenewDelegationTokenApi } from '@gregor/protocol/messages/renew-delegation-token'
 import { UnregisterBrokerApi } from '@gregor/protocol/messages/unregister-broker'
+import { UnregisterControllerApi } from '@gregor/protocol/messages/unregister-controller'
 import { UpdateFeaturesApi } from '@gregor/protocol/messages/update-features'
 import { afterEach, describe, expect, test } from '@jest/globals'
 import { Harness } from '../../../../broker/kafka-api/test/support/harness.ts'
@@ -193,6 +194,17 @@ const changes: Readonly<Record<string, Change>> = {
       return request
     }
   ),
+  UnregisterController: change(
+    UnregisterControllerApi,
+    [ErrorCode.CONTROLLER_ID_NOT_REGISTERED],
+    async (cluster, via) => {
+      cluster.controllersOnly.add(4)
+      await newVoter(cluster, via)
+      await cluster.kill(4)
+      await cluster.time.pass(5_000)
+      return { controllerId: 4 }
+    }
+  ),
   RemoveRaftVoter: change(RemoveRaftVoterApi, [ErrorCode.VOTER_NOT_FOUND], async (cluster, via) => {
     const voterId = cluster.ids.find((id) => id !== via && id !== cluster.activeId)!
     return { clusterId: null, voterId, voterDirectoryId: cluster.directoryIds.get(voterId)! }
@@ -292,7 +304,7 @@ async function responsesTo({ prepare }: Change, { responsesToLose }: { responses
 
 describe('if the response to a forwarded change is lost, the broker retries and the client gets the original result', () => {
   test('these tests cover every change that the controller handles', () => {
-    const served = [...adminOperations.keys(), ApiKey.AddRaftVoter, ApiKey.RemoveRaftVoter]
+    const served = [...adminOperations.keys(), ApiKey.AddRaftVoter, ApiKey.RemoveRaftVoter, ApiKey.UnregisterController]
     expect(new Set(Object.values(changes).map(({ apiKey }) => apiKey))).toEqual(new Set(served))
   })
 

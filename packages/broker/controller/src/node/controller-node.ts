@@ -384,6 +384,7 @@ class Node implements ControllerNode {
       ...this.#options,
       voters: voters.map((voter) => ({ ...voter, nodeId: BrokerId(voter.nodeId), directoryId: '', voter: true })),
       mayBootstrap,
+      autoJoin: this.#options.config.values['controller.quorum.auto.join.enable'],
       address: () => {
         const { rpcHost, rpcPort } = broker()
         return { host: rpcHost, port: rpcPort }

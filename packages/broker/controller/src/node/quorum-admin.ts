@@ -4,6 +4,7 @@ import { ErrorCode, type Api } from '@gregor/protocol'
 import { AddRaftVoterApi, type AddRaftVoterRequest } from '@gregor/protocol/messages/add-raft-voter'
 import { DescribeQuorumApi } from '@gregor/protocol/messages/describe-quorum'
 import { RemoveRaftVoterApi, type RemoveRaftVoterRequest } from '@gregor/protocol/messages/remove-raft-voter'
+import { UnregisterControllerApi } from '@gregor/protocol/messages/unregister-controller'
 import { decodeRequest, encodeResponse } from '../core/admin/api-bytes.ts'
 import type { VoterKey } from '../core/quorum/membership.ts'
 import { refusal, type Refusal } from '../core/outcome.ts'
@@ -28,7 +29,7 @@ export interface QuorumAdminOptions {
  */
 type Serve = (active: ActiveController, version: number, body: Uint8Array) => Promise<Buffer | Refusal>
 
-/** The Kafka APIs that read the Raft state and change the quorum membership (KIP-595, KIP-853). */
+/** The Kafka APIs that read the Raft state and change the quorum membership (KIP-595, KIP-853, KIP-1312). */
 export class QuorumAdmin {
   readonly #options: QuorumAdminOptions
   readonly #served: ReadonlyMap<number, Serve>
@@ -38,7 +39,10 @@ export class QuorumAdmin {
     this.#served = new Map([
       served(DescribeQuorumApi, async (_, request, version) => describeQuorum(request, this.#situation(version))),
       served(AddRaftVoterApi, async (active, request) => outcome(await this.#addVoter(active, request))),
-      served(RemoveRaftVoterApi, async (active, request) => outcome(await this.#removeVoter(active, request)))
+      served(RemoveRaftVoterApi, async (active, request) => outcome(await this.#removeVoter(active, request))),
+      served(UnregisterControllerApi, async (active, { controllerId }) =>
+        outcome(await options.changes.unregister(active, BrokerId(controllerId)))
+      )
     ])
   }
 

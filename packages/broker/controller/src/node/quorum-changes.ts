@@ -8,6 +8,7 @@ import {
   nextJoinStep,
   nextRemoveVoterStep,
   removalProblem,
+  unregistrationProblem,
   type MembershipStep,
   type QuorumView,
   type VoterKey
@@ -36,6 +37,11 @@ const pingMs = { usual: 1_500, most: 8_000 }
 /** Changes the quorum membership, one change at a time. Each step waits for the previous step to commit. */
 export class QuorumChanges {
   readonly #options: QuorumChangesOptions
+  /**
+   * Stopped voters whose member record was removed together with their vote. Kafka's tools unregister a controller
+   * right after they remove it, and expect that to succeed.
+   */
+  readonly #removedVoters = new Set<BrokerId>()
   #lastChange: Promise<unknown> = Promise.resolve()
 
   constructor(options: QuorumChangesOptions) {
@@ -48,8 +54,8 @@ export class QuorumChanges {
     request: JoinQuorumRequest,
     peer: PeerIdentity
   ): Promise<{ readonly term: number } | Refusal> {
-    const { directoryId, host, port, caughtUp, fillsVacancy } = request
-    const joiner = { nodeId: BrokerId(peer.nodeId), directoryId, host, port, caughtUp, fillsVacancy }
+    const { directoryId, host, port, caughtUp, fillsVacancy, autoJoin } = request
+    const joiner = { nodeId: BrokerId(peer.nodeId), directoryId, host, port, caughtUp, fillsVacancy, autoJoin }
     return this.#serialized(async () => {
       if (request.nodeId !== peer.nodeId)
         return refusal(ErrorCode.INVALID_REQUEST, 'A node cannot join on behalf of another node')
@@ -75,7 +81,22 @@ export class QuorumChanges {
       const problem = removalProblem(this.#view(), key, lives)
       if (problem !== undefined) return problem
       if (key.nodeId === this.#options.nodeId && this.#view().conf.voters.length > 1) return this.#handOver()
-      return this.#run(active, (view) => nextRemoveVoterStep(view, { ...key, alive }))
+      const refused = await this.#run(active, (view) => nextRemoveVoterStep(view, { ...key, alive }))
+      if (refused === undefined && !alive) this.#removedVoters.add(key.nodeId)
+      return refused
+    })
+  }
+
+  /** Removes a stopped member that does not vote. */
+  unregister(active: ActiveController, nodeId: BrokerId): Promise<Refusal | undefined> {
+    return this.#serialized(async () => {
+      const { image } = this.#options
+      if (this.#removedVoters.delete(nodeId) && !image.quorumMembers.has(nodeId)) return undefined
+      const node = { nodeId, alive: this.#isAlive(nodeId), isBroker: image.brokers.has(nodeId) }
+      const problem = unregistrationProblem(this.#view(), node)
+      if (problem !== undefined) return problem
+      const { directoryId } = image.quorumMembers.get(nodeId)!
+      return this.#run(active, (view) => nextRemoveVoterStep(view, { ...node, directoryId }))
     })
   }
 

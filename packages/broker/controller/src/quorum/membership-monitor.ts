@@ -16,6 +16,8 @@ export interface MembershipMonitorOptions {
   readonly address: () => { readonly host: string; readonly port: number }
   /** This node has the controller role. */
   readonly mayBootstrap: boolean
+  /** The value of `controller.quorum.auto.join.enable` (KIP-853). */
+  readonly autoJoin: boolean
   readonly raft: RaftDriver
   readonly image: MetadataImage
   readonly quorumClient: QuorumClient
@@ -109,7 +111,12 @@ export class MembershipMonitor {
   }
 
   #wantsVote(): boolean {
-    return (this.#shouldVote() === true || this.#fillsVacancy()) && !this.#votes()
+    return (this.#shouldVote() === true || this.#fillsVacancy() || this.#joinsAutomatically()) && !this.#votes()
+  }
+
+  #joinsAutomatically(): boolean {
+    const { autoJoin, image, nodeId } = this.#options
+    return autoJoin && this.#shouldVote() === false && !isDraining(image, nodeId)
   }
 
   #fillsVacancy(): boolean {
@@ -135,7 +142,7 @@ export class MembershipMonitor {
     this.#askingToVote = true
     const { raft, quorumClient, pause } = this.#options
     for (let round = 0; !this.#stopped && this.#wantsVote(); round++) {
-      const request = { caughtUp: true, fillsVacancy: this.#fillsVacancy() }
+      const request = { caughtUp: true, fillsVacancy: this.#fillsVacancy(), autoJoin: this.#joinsAutomatically() }
       if (raft.leaderId !== noNode) await quorumClient.requestJoin(BrokerId(raft.leaderId), request)
       await pause.wait(backOffMs(round))
     }

@@ -113,7 +113,7 @@ export class QuorumClient {
   /** Sends a join request to a node that may be the active controller. Returns undefined if there is no response. */
   requestJoin(
     id: BrokerId,
-    request: { readonly caughtUp: boolean; readonly fillsVacancy?: boolean }
+    request: { readonly caughtUp: boolean; readonly fillsVacancy?: boolean; readonly autoJoin?: boolean }
   ): Promise<CallResponse | undefined> {
     const { nodeId, directoryId, address } = this.#options
     return this.#ask(id, { joinQuorum: { nodeId, directoryId, ...address(), ...request } }, JOIN_DEADLINE_MS)

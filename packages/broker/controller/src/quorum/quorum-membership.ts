@@ -44,6 +44,7 @@ export interface QuorumMembershipOptions {
   readonly voters: readonly QuorumMember[]
   /** True if this node has the controller role. Such a node can replace a removed voter or use bootstrap servers. */
   readonly mayBootstrap: boolean
+  readonly autoJoin: boolean
   readonly address: () => { readonly host: string; readonly port: number }
   /** Set if the directories were migrated from Apache Kafka. */
   readonly takenOver?: TakenOver | undefined

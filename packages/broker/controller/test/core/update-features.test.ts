@@ -65,7 +65,7 @@ describe('UpdateFeatures', () => {
 
   test.each([
     ['that is unknown', 'shoe', 1, upgrade, 'does not support this feature'],
-    ['above its maximum level', 'metadata.version', 99, upgrade, 'only supports versions 30-30'],
+    ['above its maximum level', 'metadata.version', 99, upgrade, 'only supports versions 30-33'],
     ['below level 0', 'group.version', -1, upgrade, 'cannot be less than 0'],
     ['that an upgrade would lower', 'transaction.version', 1, upgrade, 'without setting the upgrade type'],
     ['whose level is fixed', 'group.version', 0, downgrade, 'keeps it at 1'],
@@ -82,10 +82,10 @@ describe('UpdateFeatures', () => {
       controller,
       ['metadata.version', 30, upgrade],
       ['share.version', 1, upgrade],
-      ['streams.version', 1, upgrade],
+      ['future.version', 1, upgrade],
       ['transaction.version', 2, upgrade]
     )
-    const missing = 'This cluster has no streams.version. '
+    const missing = 'This cluster has no future.version. '
     update(controller, ['transaction.version', 1, downgrade])()
     expect(release().errorMessage).toContain(
       `${missing}Upgrade the others with: --feature share.version=1 --feature transaction.version=2`
@@ -94,6 +94,13 @@ describe('UpdateFeatures', () => {
     expect(release().errorMessage).toContain(
       `${missing}All other features in the request are already at or above the requested versions`
     )
+  })
+
+  test('if the cluster is beyond a Kafka release in one feature, the error explains how to upgrade the others', () => {
+    const controller = new CoreHarness()
+    update(controller, ['share.version', 2, upgrade])()
+    const { errorMessage } = update(controller, ['share.version', 1, upgrade], ['metadata.version', 31, upgrade])()
+    expect(errorMessage).toMatch(/Can't downgrade .* Upgrade the others with: --feature metadata\.version=31$/)
   })
 
   test('raises share.version once all brokers support it, and lowers it again so that an older broker can join', () => {

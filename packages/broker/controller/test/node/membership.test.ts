@@ -4,6 +4,7 @@ import { AddRaftVoterApi } from '@gregor/protocol/messages/add-raft-voter'
 import { DescribeQuorumApi, type DescribeQuorumResponse } from '@gregor/protocol/messages/describe-quorum'
 import { RemoveRaftVoterApi } from '@gregor/protocol/messages/remove-raft-voter'
 import { UnregisterBrokerApi } from '@gregor/protocol/messages/unregister-broker'
+import { UnregisterControllerApi } from '@gregor/protocol/messages/unregister-controller'
 import { afterEach, describe, expect, test } from '@jest/globals'
 import { TestCluster } from '../support/test-cluster.ts'
 
@@ -371,6 +372,64 @@ test('a node that does not register as a broker still takes part in the quorum',
   expect([...cluster.active!.image.brokers.keys()]).toEqual([1, 2])
   await cluster.kill(cluster.ids.find((id) => id !== 3)!)
   await cluster.time.until(() => cluster.active !== undefined)
+})
+
+test('controller.quorum.auto.join.enable: a new node becomes a voter, also after it was removed while stopped', async () => {
+  await started([1, 2, 3], { 'controller.quorum.auto.join.enable': 'true' })
+  for (const id of [4, 5]) await cluster.add(id, [1, 2, 3])
+  await untilVoters([1, 2, 3, 4, 5])
+  await cluster.kill(5)
+  await cluster.time.pass(10_000)
+  expect((await removeVoter(5)).errorCode).toBe(ErrorCode.NONE)
+  await cluster.time.pass(10_000)
+  expect(cluster.voterIds()).toEqual([1, 2, 3, 4])
+  await cluster.start(5)
+  await untilVoters([1, 2, 3, 4, 5])
+})
+
+describe('UnregisterController', () => {
+  function unregister(controllerId: number) {
+    const options = { timeoutMs: 5_000, from }
+    return cluster.finish(cluster.node(1).client.forward(UnregisterControllerApi, 0, { controllerId }, options))
+  }
+  const refused = (text: string) => ({
+    errorCode: ErrorCode.INVALID_REQUEST,
+    errorMessage: expect.stringContaining(text)
+  })
+
+  async function startedWithObserver(): Promise<void> {
+    await started()
+    cluster.controllersOnly.add(4)
+    await cluster.add(4)
+    await cluster.untilReady()
+    await cluster.time.pass(2_000)
+  }
+
+  test('removes an observer once it has stopped, and then no longer knows it', async () => {
+    await startedWithObserver()
+    expect(await unregister(4)).toMatchObject(refused('is running'))
+    await cluster.kill(4)
+    await cluster.time.pass(5_000)
+    expect((await unregister(4)).errorCode).toBe(ErrorCode.NONE)
+    expect((await described()).observers).toEqual([])
+    expect((await unregister(4)).errorCode).toBe(ErrorCode.CONTROLLER_ID_NOT_REGISTERED)
+  })
+
+  test('rejects a voter and a broker', async () => {
+    await started()
+    await cluster.add(4)
+    await cluster.untilReady()
+    expect(await unregister(cluster.activeId)).toMatchObject(refused('is a voter'))
+    expect(await unregister(4)).toMatchObject(refused('gregor brokers remove 4'))
+  })
+
+  test('succeeds after a stopped voter was removed, as `remove-controller --unregister` expects', async () => {
+    await startedWithObserver()
+    await addVoter(4)
+    await cluster.kill(4)
+    await cluster.time.pass(5_000)
+    expect([(await removeVoter(4)).errorCode, (await unregister(4)).errorCode]).toEqual([0, 0])
+  })
 })
 
 describe('a voter whose broker is removed', () => {

@@ -24,6 +24,7 @@ import { OffsetDeleteApi } from '@gregor/protocol/messages/offset-delete'
 import { RemoveRaftVoterApi } from '@gregor/protocol/messages/remove-raft-voter'
 import { RenewDelegationTokenApi } from '@gregor/protocol/messages/renew-delegation-token'
 import { UnregisterBrokerApi } from '@gregor/protocol/messages/unregister-broker'
+import { UnregisterControllerApi } from '@gregor/protocol/messages/unregister-controller'
 import { UpdateFeaturesApi } from '@gregor/protocol/messages/update-features'
 import type { AuditEvent } from './audit-log.ts'
 
@@ -105,6 +106,9 @@ export const describedChanges: ReadonlyMap<number, Describe> = new Map([
     }))
   ),
   changes(UnregisterBrokerApi, ({ brokerId }, { errorCode }) => [{ resource: `broker ${brokerId}`, errorCode }]),
+  changes(UnregisterControllerApi, ({ controllerId }, { errorCode }) => [
+    { resource: `controller ${controllerId}`, errorCode }
+  ]),
   changes(AddRaftVoterApi, ({ voterId }, { errorCode }) => [{ resource: `voter ${voterId}`, errorCode }]),
   changes(RemoveRaftVoterApi, ({ voterId }, { errorCode }) => [{ resource: `voter ${voterId}`, errorCode }]),
   changes(AlterShareGroupOffsetsApi, (request, { errorCode, responses }) =>

@@ -119,6 +119,7 @@ import { removeRaftVoterHandler } from './81-remove-raft-voter.ts'
 import { describeShareGroupOffsetsHandler } from './90-describe-share-group-offsets.ts'
 import { alterShareGroupOffsetsHandler } from './91-alter-share-group-offsets.ts'
 import { deleteShareGroupOffsetsHandler } from './92-delete-share-group-offsets.ts'
+import { unregisterControllerHandler } from './94-unregister-controller.ts'
 
 const groupIdOf = ({ groupId }: { readonly groupId: string }): string => groupId
 
@@ -217,7 +218,8 @@ const apis: readonly ApiRow<HandlerPorts>[] = [
   row(removeRaftVoterHandler, onCluster(cluster.alter)),
   row(describeShareGroupOffsetsHandler, describeShareGroupOffsetsAccess),
   row(alterShareGroupOffsetsHandler, alterShareGroupOffsetsAccess),
-  row(deleteShareGroupOffsetsHandler, deleteShareGroupOffsetsAccess)
+  row(deleteShareGroupOffsetsHandler, deleteShareGroupOffsetsAccess),
+  row(unregisterControllerHandler, onCluster(cluster.alter))
 ]
 
 /** The permissions that each API requires, by API key. */

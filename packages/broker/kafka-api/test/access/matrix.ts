@@ -161,6 +161,7 @@ const matrix: Readonly<Record<string, readonly Case[]>> = {
   DescribeCluster: anyone,
   DescribeProducers: only(topic.read),
   UnregisterBroker: only(cluster.alter),
+  UnregisterController: only(cluster.alter),
   DescribeTransactions: only(transactionalId.describe),
   ListTransactions: anyone,
   ConsumerGroupHeartbeat: [

@@ -12,8 +12,8 @@ test('lists features in v3 and later, although a v3 response omits any feature w
   const harness = new Harness()
   const at = async (version: number) => await harness.call(ApiVersionsApi, version, software)
   expect((await at(2)).finalizedFeatures).toEqual([])
-  const ownFormats = { name: 'gregor.version', minVersion: 1, maxVersion: 5 }
-  const clusterRelease = { name: 'metadata.version', minVersion: 30, maxVersion: 30 }
+  const ownFormats = { name: 'gregor.version', minVersion: 1, maxVersion: 6 }
+  const clusterRelease = { name: 'metadata.version', minVersion: 30, maxVersion: 33 }
   expect((await at(3)).supportedFeatures).toEqual([ownFormats, clusterRelease])
   const newest = await at(4)
   expect(newest.supportedFeatures.map(({ name }) => name)).toContain('eligible.leader.replicas.version')

@@ -1,5 +1,13 @@
 import { err, type Result } from '@gregor/base'
-import { type BatchHeader, type BatchRules, compressionOf, ErrorCode, prepareBatch } from '@gregor/protocol'
+import { defaultTopicConfig } from '@gregor/config'
+import {
+  type BatchHeader,
+  type BatchRules,
+  CompressionCodec,
+  compressionOf,
+  ErrorCode,
+  prepareBatch
+} from '@gregor/protocol'
 import { compressionOfLog, isCompacted, type LogConfig, usesLogAppendTime } from '../log-config.ts'
 import type { AppendRefusal } from '../types.ts'
 
@@ -8,18 +16,29 @@ const QUICK_BYTES_MAX = 256 * 1024
 
 /**
  * Returns the per-record work that the log config requires, if any. This can mean checking the keys in a compacted log,
- * recompressing the records, or checking their timestamps if the header alone cannot prove that they are valid. Most
- * topics need no such work, so their records are never decoded.
+ * recompressing the records, checking their decompressed size, or checking their timestamps if the header alone cannot
+ * prove that they are valid. Most topics need no such work, so their records are never decoded.
  */
 export function batchRules(header: BatchHeader, config: LogConfig, wallMs: number): BatchRules | undefined {
   const needsKeys = isCompacted(config)
   const compression = compressionOfLog(config)
   const stampsTime = usesLogAppendTime(config)
   const isStoredAs = compression === undefined || compression.codec === compressionOf(header.attributes)
-  if (!needsKeys && isStoredAs && (stampsTime || isTimely(header, config, wallMs))) return undefined
+  const recordBytesMax = decompressedLimit(header, config)
+  const isPlain = !needsKeys && isStoredAs && recordBytesMax === undefined
+  if (isPlain && (stampsTime || isTimely(header, config, wallMs))) return undefined
   const beforeMaxMs = config['message.timestamp.before.max.ms']
   const afterMaxMs = config['message.timestamp.after.max.ms']
-  return { needsKeys, timestamps: stampsTime ? undefined : { nowMs: wallMs, beforeMaxMs, afterMaxMs }, compression }
+  const timestamps = stampsTime ? undefined : { nowMs: wallMs, beforeMaxMs, afterMaxMs }
+  return { needsKeys, timestamps, compression, recordBytesMax }
+}
+
+const NO_LIMIT = defaultTopicConfig['max.decompressed.message.bytes']
+
+/** As in Kafka, the limit applies only to batches that arrive compressed. */
+function decompressedLimit(header: BatchHeader, config: LogConfig): number | undefined {
+  const limit = config['max.decompressed.message.bytes']
+  return limit === NO_LIMIT || compressionOf(header.attributes) === CompressionCodec.NONE ? undefined : limit
 }
 
 /** Whether the header alone proves that all records satisfy message.timestamp.{before,after}.max.ms. */

@@ -2198,6 +2198,8 @@ export interface JoinQuorumRequest {
   readonly caughtUp: boolean
   /** The node has the controller role, and offers to replace a removed voter. */
   readonly fillsVacancy: boolean
+  /** The node has controller.quorum.auto.join.enable, and asks to become an additional voter. */
+  readonly autoJoin: boolean
 }
 export interface JoinQuorumRequestInput {
   readonly nodeId?: number | undefined
@@ -2206,6 +2208,7 @@ export interface JoinQuorumRequestInput {
   readonly port?: number | undefined
   readonly caughtUp?: boolean | undefined
   readonly fillsVacancy?: boolean | undefined
+  readonly autoJoin?: boolean | undefined
 }
 function sizeJoinQuorumRequest(message: JoinQuorumRequestInput): number {
   let size = 0
@@ -2215,6 +2218,7 @@ function sizeJoinQuorumRequest(message: JoinQuorumRequestInput): number {
   if (message.port !== undefined && message.port !== 0) size += 1 + sizeUint32(message.port)
   if (message.caughtUp !== undefined && message.caughtUp !== false) size += 1 + 1
   if (message.fillsVacancy !== undefined && message.fillsVacancy !== false) size += 1 + 1
+  if (message.autoJoin !== undefined && message.autoJoin !== false) size += 1 + 1
   return size
 }
 function writeJoinQuorumRequest(message: JoinQuorumRequestInput, writer: WireWriter): void {
@@ -2236,6 +2240,9 @@ function writeJoinQuorumRequest(message: JoinQuorumRequestInput, writer: WireWri
   if (message.fillsVacancy !== undefined && message.fillsVacancy !== false) {
     writer.uint32(48).bool(message.fillsVacancy)
   }
+  if (message.autoJoin !== undefined && message.autoJoin !== false) {
+    writer.uint32(56).bool(message.autoJoin)
+  }
 }
 function readJoinQuorumRequest(reader: Reader, end: number): JoinQuorumRequest {
   let nodeId = 0
@@ -2244,6 +2251,7 @@ function readJoinQuorumRequest(reader: Reader, end: number): JoinQuorumRequest {
   let port = 0
   let caughtUp = false
   let fillsVacancy = false
+  let autoJoin = false
   while (reader.pos < end) {
     const tag = reader.tag()
     switch (tag) {
@@ -2265,12 +2273,15 @@ function readJoinQuorumRequest(reader: Reader, end: number): JoinQuorumRequest {
       case 48:
         fillsVacancy = reader.bool()
         break
+      case 56:
+        autoJoin = reader.bool()
+        break
       default:
         reader.skipType(tag & 7)
     }
   }
   checkEnd(reader, end)
-  return { nodeId, directoryId, host, port, caughtUp, fillsVacancy }
+  return { nodeId, directoryId, host, port, caughtUp, fillsVacancy, autoJoin }
 }
 export const JoinQuorumRequest: Codec<JoinQuorumRequest, JoinQuorumRequestInput> = codec({ size: sizeJoinQuorumRequest, write: writeJoinQuorumRequest, read: readJoinQuorumRequest })
 

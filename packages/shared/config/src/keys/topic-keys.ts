@@ -11,7 +11,6 @@ import {
   stringKey,
   LONG_MAX
 } from '../config-key.ts'
-import { unsupportedTopicKeys } from './unsupported-topic-keys.ts'
 
 /** A list of replicas, in the format that kafka-reassign-partitions writes (KIP-73). */
 const throttledReplicas = (what: string): ReturnType<typeof listKey> =>
@@ -183,6 +182,13 @@ export const topicKeys = configKeys({
     brokerDefault: 'log.cleaner.max.compaction.lag.ms',
     doc: 'The maximum time that a record in a compacted topic may stay uncompacted, regardless of min.cleanable.dirty.ratio. The active segment is also rolled after this time. If no new records arrive, the segment is rolled at the next retention check.'
   }),
+  'max.decompressed.message.bytes': intKey({
+    defaultValue: 2_147_483_639,
+    min: 1,
+    max: 2_147_483_639,
+    brokerDefault: 'max.decompressed.message.bytes',
+    doc: 'The maximum size of one record in a compressed batch, after decompression. With a value below the default, the leader decompresses every compressed batch to check it. Records that are already stored are not affected.'
+  }),
   'max.message.bytes': intKey({
     defaultValue: 1_048_588,
     min: 0,
@@ -290,8 +296,5 @@ export type TopicConfigValues = ConfigValues<typeof topicKeys>
 /** The config of a topic without overrides. */
 export const defaultTopicConfig: TopicConfigValues = defaultValues(topicKeys)
 
-/** Every config that a topic may have, including the configs that accept only their default value. */
-export const allTopicKeys: ReadonlyMap<string, ConfigKey> = new Map<string, ConfigKey>([
-  ...Object.entries(topicKeys),
-  ...Object.entries(unsupportedTopicKeys)
-])
+/** Every config that a topic may have. */
+export const allTopicKeys: ReadonlyMap<string, ConfigKey> = new Map<string, ConfigKey>(Object.entries(topicKeys))

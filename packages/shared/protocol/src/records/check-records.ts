@@ -28,11 +28,11 @@ export function checkRecords(
   let index = 0
   try {
     for (; index < header.count; index++) {
-      const { timestampDelta, offsetDelta, keyBytes } = skimRecord(reader)
+      const { length, timestampDelta, offsetDelta, keyBytes } = skimRecord(reader)
       const timestamp = header.baseTimestamp + timestampDelta
       maxTimestamp = Math.max(maxTimestamp, timestamp)
       consecutive &&= offsetDelta === index
-      errors.check(index, keyBytes >= 0, timestamp)
+      errors.check(index, keyBytes >= 0, timestamp, length)
     }
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error

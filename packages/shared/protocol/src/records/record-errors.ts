@@ -7,6 +7,8 @@ export interface RecordRules {
   readonly needsKeys: boolean
   /** How far a producer's timestamps may differ from the broker's clock. Undefined if the topic uses LogAppendTime. */
   readonly timestamps: TimestampRules | undefined
+  /** The value of `max.decompressed.message.bytes`, if it applies to the batch. */
+  readonly recordBytesMax?: number | undefined
 }
 
 interface TimestampRules {
@@ -33,8 +35,12 @@ export class RecordErrors {
     this.#rules = rules
   }
 
-  check(batchIndex: number, hasKey: boolean, timestamp: number): void {
-    const { needsKeys, timestamps } = this.#rules
+  check(batchIndex: number, hasKey: boolean, timestamp: number, bytes: number): void {
+    const { needsKeys, timestamps, recordBytesMax } = this.#rules
+    if (recordBytesMax !== undefined && bytes > recordBytesMax) {
+      const limit = `the topic's max.decompressed.message.bytes is ${recordBytesMax}`
+      return this.#add(batchIndex, `The record has ${bytes} bytes after decompression, but ${limit}`)
+    }
     if (needsKeys && !hasKey) return this.#add(batchIndex, 'The record has no key, but a compacted topic requires one')
     if (timestamps === undefined || timestamp === NO_TIMESTAMP) return
     const message = timestampError(timestamp, timestamps)

@@ -7,6 +7,8 @@ export interface SkimmedRecord {
   /** The position of the record's length field. */
   readonly start: number
   readonly end: number
+  /** The value of the length field, which does not count the field itself. */
+  readonly length: number
   readonly timestampDelta: number
   readonly offsetDelta: number
   readonly keyStart: number
@@ -38,7 +40,7 @@ export function skimRecord(reader: Reader, headersMax = Infinity): SkimmedRecord
   }
   if (reader.position !== end)
     throw malformed(`its length is ${length} bytes, which does not match the size of its fields`)
-  return { start, end, timestampDelta, offsetDelta, keyStart, keyBytes, valueStart, valueBytes }
+  return { start, end, length, timestampDelta, offsetDelta, keyStart, keyBytes, valueStart, valueBytes }
 }
 
 /** Returns the value of the last header with this name, if any. `records` is the buffer that contains the record. */

@@ -386,6 +386,7 @@ export const questions: Readonly<Record<string, Question>> = {
   },
   DescribeProducers: { ask: () => ({ topics: [{ name, partitionIndexes: partitions }] }) },
   UnregisterBroker: { ask: () => ({ brokerId: 77 }), errors: ['BROKER_ID_NOT_REGISTERED'] },
+  UnregisterController: { ask: () => ({ controllerId: 77 }), errors: ['CONTROLLER_ID_NOT_REGISTERED'] },
   DescribeTransactions: { ask: () => ({ transactionalIds: ['open'] }) },
   ListTransactions: {
     ask: () => ({ stateFilters: [], producerIdFilters: [], durationFilter: -1 }),

@@ -42,7 +42,7 @@ export function updateFeatures(
       continue
     }
     const { feature, maxVersionLevel } = update
-    const advice = isUnknown(update) ? adviceOn(state, featureUpdates) : ''
+    const advice = isUnknown(update) || isExceeded(state, update) ? adviceOn(state, featureUpdates) : ''
     const errorMessage = `The update failed for all features since the following feature had an error: Invalid update version ${maxVersionLevel} for feature ${feature}. ${change}${advice}`
     return { records: [], response: { errorCode: ErrorCode.INVALID_UPDATE_VERSION, errorMessage, results: [] } }
   }
@@ -54,14 +54,25 @@ export function updateFeatures(
 const isUnknown = ({ feature, maxVersionLevel }: FeatureUpdateKey): boolean =>
   maxVersionLevel > 0 && features.every(({ name }) => name !== feature)
 
+/** Whether an upgrade names a lower level than the cluster has. A new cluster has levels from several Kafka releases. */
+function isExceeded(
+  { image }: ControllerState,
+  { feature: name, maxVersionLevel, upgradeType }: FeatureUpdateKey
+): boolean {
+  const feature = features.find((candidate) => candidate.name === name)
+  return (
+    feature !== undefined && upgradeType === UpgradeType.upgrade && maxVersionLevel < finalizedLevel(image, feature)
+  )
+}
+
 /**
- * `kafka-features upgrade --release-version` requests all features of a release. The returned advice lists the features
- * that this cluster does not support, and explains how to upgrade the others.
+ * `kafka-features upgrade --release-version` requests all features of a release. If the request fails because of a
+ * feature that is unknown or already at a higher level, the returned advice explains how to upgrade the others.
  */
 function adviceOn(state: ControllerState, updates: readonly FeatureUpdateKey[]): string {
   const unknown = updates.filter(isUnknown).map(({ feature }) => feature)
   const others = updates.filter((update) => !isUnknown(update))
-  if (others.length === 0) return ''
+  if (others.length === 0 || updates.length === 1) return ''
   const options = others
     .filter(({ feature: name, maxVersionLevel }) => {
       const feature = features.find((candidate) => candidate.name === name)
@@ -72,7 +83,7 @@ function adviceOn(state: ControllerState, updates: readonly FeatureUpdateKey[]):
     options.length === 0
       ? 'All other features in the request are already at or above the requested versions: there is nothing to upgrade.'
       : `Upgrade the others with: ${options.join(' ')}`
-  return ` This cluster has no ${unknown.join(' and no ')}. ${rest}`
+  return unknown.length === 0 ? ` ${rest}` : ` This cluster has no ${unknown.join(' and no ')}. ${rest}`
 }
 
 /** Returns the records for one update, or an error message. */

@@ -32,6 +32,8 @@ export interface JoiningNode {
   readonly caughtUp: boolean
   /** True if the node offers to replace a removed voter. */
   readonly fillsVacancy?: boolean
+  /** True if the node asks to become a voter even if there is no vacancy. */
+  readonly autoJoin?: boolean
 }
 
 /**
@@ -58,7 +60,8 @@ export function nextJoinStep(view: QuorumView, joiner: JoiningNode): MembershipS
     const { host, port } = joiner
     return recorded({ nodeId, directoryId, host, port, voter: member?.voter ?? false })
   }
-  if (joiner.fillsVacancy === true && !member.voter && vacancies.length > 0) return recordedAsVoter(view, member)
+  const isWanted = joiner.autoJoin === true || (joiner.fillsVacancy === true && vacancies.length > 0)
+  if (isWanted && !member.voter) return recordedAsVoter(view, member)
   if (joiner.caughtUp && member.voter && !isVoter(conf, nodeId)) return change('addVoter', nodeId)
   return done
 }
@@ -129,6 +132,24 @@ export function removalProblem(
   if (2 * dead.length < remaining.length || remaining.length === 0) return undefined
   const message = `Removing node ${nodeId} would leave the quorum without a majority: ${dead.join(', ')} of ${remaining.join(', ')} are down. Remove the voters that are down first`
   return refusal(ErrorCode.INVALID_REQUEST, message)
+}
+
+/** Returns the reason why a node cannot be unregistered (KIP-1312). Only a stopped member that does not vote can be. */
+export function unregistrationProblem(
+  { conf, members }: QuorumView,
+  { nodeId, alive, isBroker }: { readonly nodeId: BrokerId; readonly alive: boolean; readonly isBroker: boolean }
+): Refusal | undefined {
+  const member = members.get(nodeId)
+  const invalid = (message: string): Refusal => refusal(ErrorCode.INVALID_REQUEST, message)
+  if (member === undefined)
+    return refusal(ErrorCode.CONTROLLER_ID_NOT_REGISTERED, `Controller ID ${nodeId} is not currently registered.`)
+  if (member.voter || isVoter(conf, nodeId))
+    return invalid(
+      `Controller ${nodeId} is a voter. Remove it from the voters first: gregor quorum remove-voter ${nodeId}`
+    )
+  if (isBroker) return invalid(`Node ${nodeId} is a registered broker. Remove it with: gregor brokers remove ${nodeId}`)
+  if (alive) return invalid(`Controller ${nodeId} is running, and it would register again immediately. Stop it first`)
+  return undefined
 }
 
 function change(type: ConfChangeStep['type'], id: BrokerId): MembershipStep {

@@ -266,6 +266,13 @@ export const logKeys = configKeys({
     dynamic: true,
     doc: 'The default for the topic config file.delete.delay.ms.'
   }),
+  'max.decompressed.message.bytes': intKey({
+    defaultValue: 2_147_483_639,
+    min: 1,
+    max: 2_147_483_639,
+    dynamic: true,
+    doc: 'The default for the topic config max.decompressed.message.bytes.'
+  }),
   'message.max.bytes': intKey({
     defaultValue: 1_048_588,
     min: 0,

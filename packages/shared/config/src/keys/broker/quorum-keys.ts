@@ -5,6 +5,10 @@ export const quorumKeys = configKeys({
     defaultValue: [],
     doc: 'The initial voters of the metadata quorum, each as id@host:port. The quorum starts once all of them are running. After that, use kafka-metadata-quorum to add and remove voters. Nodes that are not listed join as observers.'
   }),
+  'controller.quorum.auto.join.enable': booleanKey({
+    defaultValue: false,
+    doc: 'Whether this node makes itself a voter once it has caught up with the metadata. Requires the controller role. A running node with this setting becomes a voter again after it is removed, so stop the node before you remove it.'
+  }),
   'controller.quorum.bootstrap.servers': listKey({
     defaultValue: [],
     doc: 'The controllers to connect to, each as host:port. Used when controller.quorum.voters is not set. In a new cluster, the controllers at these addresses form a quorum if they are all configured with the same list. Other nodes join as observers.'

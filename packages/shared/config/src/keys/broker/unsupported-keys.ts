@@ -62,14 +62,8 @@ export const unsupportedKeys: Readonly<Record<string, ConfigKey>> = Object.fromE
     ['config.providers', 'list', [], { dynamic: true }]
   ]),
   ...group('two-phase commit is not supported yet.', [['transaction.two.phase.commit.enable', 'boolean', false]]),
-  ...group('add voters with kafka-metadata-quorum add-controller.', [
-    ['controller.quorum.auto.join.enable', 'boolean', false]
-  ]),
   ...group('a broker opens all of its listeners once it has caught up with the cluster metadata.', [
     ['early.start.listeners', 'list', undefined]
-  ]),
-  ...group('there is no separate limit for decompressed records yet. Use max.message.bytes.', [
-    ['max.decompressed.message.bytes', 'int', 2_147_483_639, { dynamic: true }]
   ])
 ])
 
