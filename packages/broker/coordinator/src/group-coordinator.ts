@@ -68,6 +68,7 @@ import { CoordinatorRuntime } from './runtime/runtime.ts'
 import type { ShardRequest } from './runtime/shard.ts'
 import { ShareGroupRequests } from './share-group-requests.ts'
 import type { ShareStates } from './share/share-states.ts'
+import { StreamsGroupRequests } from './streams-group-requests.ts'
 
 interface GroupCoordinatorOptions extends TopicLayout, RuntimePorts {
   readonly settings: GroupSettings
@@ -82,7 +83,7 @@ interface GroupCoordinatorOptions extends TopicLayout, RuntimePorts {
 }
 
 /**
- * Coordinates classic groups, consumer groups (KIP-848) and share groups (KIP-932), and stores their committed offsets.
+ * Coordinates classic, consumer (KIP-848), share (KIP-932) and streams (KIP-1071) groups, and stores their offsets.
  * This broker coordinates a group if it leads the group's partition of __consumer_offsets. The methods never return a
  * rejected promise. Each resolves with a complete response, which may contain an error (NOT_COORDINATOR,
  * COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE). Callers are responsible for checking authorization and
@@ -90,6 +91,7 @@ interface GroupCoordinatorOptions extends TopicLayout, RuntimePorts {
  */
 export class GroupCoordinator {
   readonly shareGroups: ShareGroupRequests
+  readonly streamsGroups: StreamsGroupRequests
   readonly relocation: Relocation<GroupRecord>
   readonly offsetLookups: OffsetLookups
   private readonly memberStarts: MemberStarts | undefined
@@ -119,6 +121,7 @@ export class GroupCoordinator {
     })
     const ports = { topics: cluster.topics, states: options.shareStates, lag: options.lag }
     this.shareGroups = new ShareGroupRequests({ ...cluster, ...ports, submit: (...request) => this.submit(...request) })
+    this.streamsGroups = new StreamsGroupRequests(options, (...request) => this.submit(...request))
     measureGroups(metrics, this.runtime)
     if (options.lag !== undefined) {
       const starts = (this.memberStarts = new MemberStarts(options.lag, options.clock))

@@ -85,6 +85,17 @@ export const groupCoordinatorMetrics = defineMetrics({
     help: 'Share groups that this broker coordinates, by state.',
     labels: ['state']
   },
+  streamsRebalances: {
+    name: 'kafka_server_group_coordinator_metrics_streams_group_rebalance_count',
+    type: 'counter',
+    help: 'New target assignments of streams groups.'
+  },
+  streamsGroups: {
+    name: 'kafka_server_group_coordinator_metrics_streams_group_count',
+    type: 'gauge',
+    help: 'Streams groups that this broker coordinates, by state.',
+    labels: ['state']
+  },
   membersRemoved: {
     name: 'gregor_group_coordinator_members_removed_total',
     type: 'counter',

@@ -1,4 +1,3 @@
-import { ErrorCode } from '@gregor/protocol'
 import type {
   AlterShareGroupOffsetsRequest,
   AlterShareGroupOffsetsResponse
@@ -19,32 +18,25 @@ import type {
 import type { ClusterView } from './group/cluster-view.ts'
 import type { Assignment } from './group/consumer/assignment.ts'
 import { groupDescribeFailure } from './group/consumer/describe.ts'
-import { heartbeatFailure, rejection, type Rejection, rejectionOf } from './group/consumer/responses.ts'
-import type { GroupClient, GroupInput } from './group/inputs.ts'
+import { heartbeatFailure, type Rejection } from './group/consumer/responses.ts'
+import type { GroupClient } from './group/inputs.ts'
 import { checkGroupId, checkOffsetsGroupId } from './group/request-checks.ts'
 import { offsetsFailure, SUCCESS } from './group/share/offsets-responses.ts'
 import { describeShareOffsets, type ShareOffsetPorts } from './lag/share-offsets.ts'
-import type { ShardRequest } from './runtime/shard.ts'
+import { type SubmitToGroup, unlessDisabled } from './unless-disabled.ts'
 
 interface ShareGroupRequestOptions extends ShareOffsetPorts, Pick<ClusterView, 'whyNoShareGroups'> {
-  /** Passes a request to the core that owns the group. If `errorCode` is not NONE, the request fails instead. */
-  readonly submit: <Response>(
-    groupId: string,
-    errorCode: ErrorCode,
-    request: ShardRequest<GroupInput, Response>
-  ) => Promise<Response>
-}
-
-interface ShareRequest<Response> extends Pick<ShardRequest<GroupInput, Response>, 'input'> {
-  readonly failure: (rejection: Rejection) => Response
+  readonly submit: SubmitToGroup
 }
 
 /** Handles share group requests for the group coordinator (KIP-932). Its methods never return a rejected promise. */
 export class ShareGroupRequests {
   private readonly options: ShareGroupRequestOptions
+  private readonly submit: ReturnType<typeof unlessDisabled>
 
   constructor(options: ShareGroupRequestOptions) {
     this.options = options
+    this.submit = unlessDisabled(options.submit, options.whyNoShareGroups)
   }
 
   /** ShareGroupHeartbeat (key 76), v1. Completes once its changes are stored. */
@@ -88,12 +80,5 @@ export class ShareGroupRequests {
       input: (requestId) => ({ type: 'share-delete-offsets', requestId, request }),
       failure: offsetsFailure
     })
-  }
-
-  private submit<Response>(groupId: string, check: ErrorCode, request: ShareRequest<Response>): Promise<Response> {
-    const { input, failure } = request
-    const off = this.options.whyNoShareGroups()
-    if (off !== undefined) return Promise.resolve(failure(rejection(ErrorCode.UNSUPPORTED_VERSION, off)))
-    return this.options.submit(groupId, check, { input, failure: (errorCode) => failure(rejectionOf(errorCode)) })
   }
 }

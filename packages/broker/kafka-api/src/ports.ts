@@ -112,6 +112,7 @@ export type GroupPort = Pick<
   | 'deleteGroups'
   | 'deleteOffsets'
   | 'shareGroups'
+  | 'streamsGroups'
 >
 
 /** Provides access to the transactions that this broker coordinates. Its methods never return a rejected promise. */

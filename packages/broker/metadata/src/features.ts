@@ -88,6 +88,15 @@ export const features: readonly Feature[] = [
     foundingLevel: 2,
     adds: { 1: 'serve share groups', 2: 'write to dead-letter topics' }
   },
+  /** Streams groups (KIP-1071). An older version would ignore their records when it becomes their coordinator. */
+  {
+    name: 'streams.version',
+    minLevel: 0,
+    maxLevel: 1,
+    firstLevel: 0,
+    foundingLevel: 1,
+    adds: { 1: 'serve streams groups' }
+  },
   /**
    * At level 2, ending a transaction bumps the producer epoch, and leaders add partitions to transactions (KIP-890).
    * Coordinators and leaders always support both protocols. Clients choose a protocol based on this level.
@@ -109,6 +118,12 @@ export const shareVersion: Feature = features.find(({ name }) => name === 'share
 /** The error message that clients get while `share.version` is 0. */
 export const shareGroupsAreOff =
   'Share groups are disabled in this cluster (share.version is 0). Once all brokers are upgraded, enable them with: gregor queue enable'
+
+export const streamsVersion: Feature = features.find(({ name }) => name === 'streams.version')!
+
+/** The error message that clients get while `streams.version` is 0. */
+export const streamsGroupsAreOff =
+  'Streams groups are disabled in this cluster (streams.version is 0). Once all brokers are upgraded, enable them with: kafka-features upgrade --feature streams.version=1. Until then, use group.protocol=classic'
 
 export interface LevelRange {
   readonly minLevel: number

@@ -31,6 +31,8 @@ export {
   shareGroupsAreOff,
   shareLimitsVersion,
   shareVersion,
+  streamsGroupsAreOff,
+  streamsVersion,
   supportedFeatures,
   unsupportedFeature,
   type Feature,

@@ -55,6 +55,8 @@ export {
   resolveShareGroupConfig,
   type ShareSettings
 } from './share-group-config.ts'
+export type { StreamsGroupConfig } from './keys/streams-group-keys.ts'
+export { resolveStreamsGroupConfig, type StreamsSettings } from './streams-group-config.ts'
 export { listenerProtocols, securityProtocols, type SecurityProtocol } from './security-protocol.ts'
 export { brokerConfigSources, sharedDefault, ConfigSource, type BrokerConfigSources } from './sources.ts'
 export {

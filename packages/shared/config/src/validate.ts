@@ -6,6 +6,7 @@ import { parseClientMatch } from './client-match.ts'
 import { allClientMetricsKeys } from './keys/client-metrics-keys.ts'
 import { allGroupKeys } from './keys/consumer-group-keys.ts'
 import { limitedShareSettings } from './keys/share-group-keys.ts'
+import { limitedStreamsKeys } from './keys/streams-group-keys.ts'
 import { brokerKey, nearestBrokerKey } from './listener-keys.ts'
 import { nearestName } from './nearest-name.ts'
 import { allTopicKeys } from './keys/topic-keys.ts'
@@ -41,8 +42,8 @@ export function checkGroupConfigs(configs: ReadonlyMap<string, string>, broker: 
   for (const { name, least, most } of limitedGroupKeys) {
     const value = checked.value.values.get(name)
     if (value === undefined) continue
-    if (Number(value) < broker[least]) return wrong(`${name} must not be below ${least} (${broker[least]})`)
-    if (Number(value) > broker[most]) return wrong(`${name} must not be above ${most} (${broker[most]})`)
+    if (least && Number(value) < broker[least]) return wrong(`${name} must not be below ${least} (${broker[least]})`)
+    if (most && Number(value) > broker[most]) return wrong(`${name} must not be above ${most} (${broker[most]})`)
   }
   return checked
 }
@@ -56,7 +57,10 @@ function nearestGroupKey(name: string): string | undefined {
     .replace(/^group\./, '')
     .replace(/^(\w+)\.(?:min|max)\./, '$1.')
     .replace('.attempt.', '.count.')
-  return [bare, `share.${bare}`].find((meant) => allGroupKeys.has(meant)) ?? nearestName(name, allGroupKeys.keys())
+  return (
+    [bare, `share.${bare}`, `streams.${bare}`].find((meant) => allGroupKeys.has(meant)) ??
+    nearestName(name, allGroupKeys.keys())
+  )
 }
 
 const limitsOf = <Kind extends string, Name extends string>(kind: Kind, name: Name) =>
@@ -66,7 +70,8 @@ const limitsOf = <Kind extends string, Name extends string>(kind: Kind, name: Na
 const limitedGroupKeys = [
   limitsOf('consumer', 'session.timeout.ms'),
   limitsOf('consumer', 'heartbeat.interval.ms'),
-  ...limitedShareSettings.map((name) => limitsOf('share', name))
+  ...limitedShareSettings.map((name) => limitsOf('share', name)),
+  ...limitedStreamsKeys
 ]
 
 /** Checks a client metrics subscription (KIP-714). */

@@ -179,7 +179,7 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
     })
   })
   const coordinators = createCoordinators({
-    values,
+    config,
     platform,
     controller,
     replicas,

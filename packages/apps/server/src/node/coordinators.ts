@@ -1,6 +1,6 @@
 import type { ControllerNode } from '@gregor/controller'
 import { GroupCoordinator, ShareCoordinator, TransactionCoordinator } from '@gregor/coordinator'
-import { clusterView, ProducerIdManager, ShareStateClient, topicLayout } from '@gregor/kafka-api'
+import { clusterView, liveSettings, ProducerIdManager, ShareStateClient, topicLayout } from '@gregor/kafka-api'
 import { internalTopics } from '@gregor/metadata'
 import type { ReplicaManager } from '@gregor/replication'
 import type { NodeConfig } from '../config/node-config.ts'
@@ -23,7 +23,7 @@ export interface Coordinators extends Component {
 }
 
 export function createCoordinators(options: {
-  readonly values: NodeConfig['values']
+  readonly config: NodeConfig
   readonly platform: Platform
   readonly controller: ControllerNode
   readonly replicas: ReplicaManager
@@ -31,7 +31,8 @@ export function createCoordinators(options: {
   readonly settingsOf: ReturnType<typeof topicSettings>
   readonly wasMigrated: boolean
 }): Coordinators {
-  const { values, platform, controller, replicas, brokers, settingsOf, wasMigrated } = options
+  const { config, platform, controller, replicas, brokers, settingsOf, wasMigrated } = options
+  const { values } = config
   const { image, client } = controller
   const storedIn = (topic: string, timeoutMs: number) => ({
     ...platformFor(platform, 'coordinator'),
@@ -54,7 +55,10 @@ export function createCoordinators(options: {
   const groups = new GroupCoordinator({
     ...storedIn(internalTopics.consumerOffsets, values['offsets.commit.timeout.ms']),
     settings: groupSettings(values),
-    cluster: clusterView(image),
+    cluster: {
+      ...clusterView(image),
+      liveSettings: liveSettings({ nodeId: config.nodeId, config: config.broker, metadata: controller })
+    },
     lag: lagPorts(image, brokers, settingsOf),
     shareStates
   })

@@ -1,3 +1,5 @@
+import type { StreamsSettings } from '@gregor/config'
+
 export interface TopicView {
   readonly id: string
   readonly partitionCount: number
@@ -18,4 +20,8 @@ export interface ClusterView {
   readonly overrides: GroupOverrides
   /** Returns the error message for clients if share groups are disabled, otherwise undefined. */
   readonly whyNoShareGroups: () => string | undefined
+  /** Returns the error message for clients if streams groups are disabled, otherwise undefined. */
+  readonly whyNoStreamsGroups: () => string | undefined
+  /** Returns the broker's settings with their dynamic changes. If undefined, the initial settings apply. */
+  readonly liveSettings?: () => StreamsSettings
 }

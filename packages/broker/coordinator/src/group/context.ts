@@ -19,6 +19,7 @@ import type { GroupSettings } from './settings.ts'
 import { createShareSoftState, type ShareSoftState } from './share/soft-state.ts'
 import type { StateTask } from './share/state-calls.ts'
 import type { GroupsState } from './state.ts'
+import { createStreamsSoftState, type StreamsSoftState } from './streams/soft-state.ts'
 
 export type GroupEffect = Effect<GroupRecord, GroupInput, GroupOutput>
 
@@ -63,6 +64,14 @@ export class GroupContext {
     const { shareSoftState } = this.state
     let softState = shareSoftState.get(groupId)
     if (softState === undefined) shareSoftState.set(groupId, (softState = createShareSoftState(groupId)))
+    return softState
+  }
+
+  /** Returns the soft state of a streams group, creating it if necessary. */
+  streamsSoftStateOf(groupId: string): StreamsSoftState {
+    const { streamsSoftState } = this.state
+    let softState = streamsSoftState.get(groupId)
+    if (softState === undefined) streamsSoftState.set(groupId, (softState = createStreamsSoftState(groupId)))
     return softState
   }
 

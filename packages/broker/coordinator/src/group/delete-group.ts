@@ -9,6 +9,8 @@ import { groupStateOf, groupTypeOf } from './groups.ts'
 import type { DeleteGroupInput } from './inputs.ts'
 import type { GroupRecord } from './records.ts'
 import { deleteShareGroup } from './share/delete-group.ts'
+import { forgetStreamsGroup } from './streams/changes.ts'
+import { streamsGroupTombstones } from './streams/streams-group.ts'
 import { appendTombstones, offsetTombstones } from './tombstones.ts'
 
 /** DeleteGroups (key 42) for one group. Deletes an empty group and all its offsets. */
@@ -58,6 +60,8 @@ export function appendDeletion(
 
 /** The tombstones for all records of a group except its offsets. */
 export function groupRecordTombstones({ state }: GroupContext, groupId: string): readonly GroupRecord[] {
+  const streamsGroup = state.streamsGroups.get(groupId)
+  if (streamsGroup !== undefined) return streamsGroupTombstones(streamsGroup)
   const consumerGroup = state.consumerGroups.get(groupId)
   return consumerGroup === undefined ? [{ type: 'group', group: groupId, value: null }] : groupTombstones(consumerGroup)
 }
@@ -72,6 +76,7 @@ export function dropSoftState(context: GroupContext, groupId: string): void {
   context.state.offsets.prune(groupId)
   if (context.state.consumerGroups.get(groupId) === undefined) context.state.consumerSoftState.delete(groupId)
   context.state.consumerGroups.prune(groupId)
+  if (context.state.streamsGroups.get(groupId) === undefined) forgetStreamsGroup(context, groupId)
 }
 
 export function deleteResult(groupId: string, errorCode: number): DeletableGroupResult {

@@ -2,13 +2,12 @@ import { ErrorCode } from '@gregor/protocol'
 import type { DescribedGroup, DescribedGroupMember } from '@gregor/protocol/messages/describe-groups'
 import type { ListedGroup } from '@gregor/protocol/messages/list-groups'
 import { GroupStateName, metadataOf, NO_ASSIGNMENT, type ClassicGroup } from './classic/classic-group.ts'
-import { OPERATIONS_NOT_REQUESTED } from './consumer/describe.ts'
+import { describedBy, OPERATIONS_NOT_REQUESTED } from './consumer/describe.ts'
 import type { GroupContext } from './context.ts'
 import { groupExists, groupIds, groupStateOf, groupTypeOf, protocolTypeOf } from './groups.ts'
 import type { DescribeInput, HistoryInput, ListInput } from './inputs.ts'
 import { lastHeard } from './last-heard.ts'
 
-const describedBy = { consumer: 'ConsumerGroupDescribe', share: 'ShareGroupDescribe' } as const
 /** Starting with this version, an unknown group is an error. Earlier versions report it as Dead (KIP-1043). */
 const GROUP_ID_NOT_FOUND_VERSION = 6
 

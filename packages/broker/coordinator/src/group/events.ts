@@ -36,13 +36,13 @@ export type GroupEvent = { readonly group: string } & (
   | { readonly type: 'assignment-stored'; readonly generation: number }
   | { readonly type: 'assignment-failed'; readonly generation: number; readonly errorCode: number }
   | {
-      readonly type: 'target-assigned' | 'share-target-assigned'
+      readonly type: 'target-assigned' | 'share-target-assigned' | 'streams-target-assigned'
       readonly epoch: number
       readonly memberCount: number
       readonly assignor: string
     }
-  | (MemberFields & { readonly type: 'member-joined'; readonly protocol: 'classic' | 'consumer' | 'share' })
-  /** The log rejected a change to a consumer group or share group, and the change was rolled back. */
+  | (MemberFields & { readonly type: 'member-joined'; readonly protocol: 'classic' | 'consumer' | 'share' | 'streams' })
+  /** The log rejected a change to a consumer, share or streams group, and the change was rolled back. */
   | { readonly type: 'change-refused'; readonly errorCode: number }
   | { readonly type: 'became-empty'; readonly generation: number }
   /** `reason` is the reason that the client gave, if any (KIP-800). */
@@ -50,12 +50,15 @@ export type GroupEvent = { readonly group: string } & (
   /** The group and its members were converted to the other protocol. */
   | {
       readonly type: 'group-migrated'
-      readonly to: 'consumer' | 'classic'
+      readonly to: 'consumer' | 'classic' | 'streams'
       readonly epoch: number
       readonly memberCount: number
     }
   /** The share coordinators failed to initialize or delete the state of some share partitions. */
   | { readonly type: 'share-states-failed'; readonly reason: string }
+  | { readonly type: 'streams-not-ready' | 'topology-changed'; readonly reason: string }
+  /** A streams group has too few processes for the configured number of standby tasks. */
+  | { readonly type: 'standbys-missing'; readonly count: number }
   | { readonly type: 'offsets-set'; readonly count: number }
   | { readonly type: 'group-deleted'; readonly cause: 'request' | 'expiry' }
   | {

@@ -6,6 +6,7 @@ import type { GroupContext } from './context.ts'
 import { appendDeletion, groupRecordTombstones } from './delete-group.ts'
 import { groupIds, groupStateOf, groupTypeOf } from './groups.ts'
 import type { CommittedOffset, GroupRecord } from './records.ts'
+import { deleteLeftovers } from './streams/leftovers.ts'
 import { appendTombstones } from './tombstones.ts'
 
 const MINUTE_MS = 60_000
@@ -19,13 +20,14 @@ type RetentionStart = (topic: string, offset: CommittedOffset) => number | undef
  */
 export function sweep(context: GroupContext): void {
   context.setTimer(context.settings['offsets.retention.check.interval.ms'], { type: 'sweep-timer' })
+  deleteLeftovers(context)
   for (const groupId of groupIds(context.state)) {
     if (groupTypeOf(context.state, groupId) !== 'share') sweepGroup(context, groupId)
   }
 }
 
 function sweepGroup(context: GroupContext, groupId: string): void {
-  const { offsets, pendingOffsets, groupMetadata, classicGroups, consumerGroups } = context.state
+  const { offsets, pendingOffsets, groupMetadata, classicGroups } = context.state
   offsets.prune(groupId)
   const { expired, remaining } = expiredOffsets(context, groupId)
   const expiredCount = expired.length
@@ -35,7 +37,7 @@ function sweepGroup(context: GroupContext, groupId: string): void {
   const group = classicGroups.get(groupId)
   const isEmpty = groupStateOf(context.state, groupId) === GroupStateName.empty
   if (remaining === 0 && isEmpty && !pendingOffsets.hasAny(groupId) && (group?.pendingMembers.size ?? 0) === 0) {
-    const isStored = groupMetadata.has(groupId) || consumerGroups.get(groupId) !== undefined
+    const isStored = groupMetadata.has(groupId) || groupTypeOf(context.state, groupId) !== 'classic'
     if (isStored) expired.push(...groupRecordTombstones(context, groupId))
     appendDeletion(context, groupId, { records: expired, cause: 'expiry' })
     return
@@ -72,15 +74,16 @@ function expiredOffsets(
  * If the group has members, an offset expires only if no member subscribes to its topic. Its retention period starts at
  * the commit time. If the group is empty, all offsets expire, and the retention period is measured from the time when
  * the group became empty. If the group never had members, the retention period starts at the commit time. Consumer
- * groups (KIP-848) are always treated as having members.
+ * groups (KIP-848) and streams groups (KIP-1071) are always treated as having members.
  */
 function retentionStart(context: GroupContext, groupId: string): RetentionStart {
   const sinceCommit: RetentionStart = (_topic, { commitTimestampMs }) => commitTimestampMs
   const consumerGroup = context.state.consumerGroups.get(groupId)
-  if (consumerGroup !== undefined) {
-    const subscribed = topicsOfGroup(consumerGroup)
+  const subscribed = consumerGroup
+    ? topicsOfGroup(consumerGroup)
+    : context.state.streamsGroups.get(groupId)?.subscribedTopics
+  if (subscribed !== undefined)
     return (topic, offset) => (subscribed.has(topic) ? undefined : sinceCommit(topic, offset))
-  }
   const classic = context.state.classicGroups.get(groupId)
   if (classic === undefined || classic.state === GroupStateName.empty) {
     const stored = context.state.groupMetadata.get(groupId)

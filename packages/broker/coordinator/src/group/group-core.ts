@@ -40,6 +40,14 @@ import { dispatchShare } from './share/dispatch.ts'
 import { ShareGroup } from './share/share-group.ts'
 import { runUpkeep } from './share/upkeep.ts'
 import type { GroupsState } from './state.ts'
+import { watchStreamsMembers } from './streams/changes.ts'
+import { describeStreamsGroup } from './streams/describe.ts'
+import { updateDescription } from './streams/description.ts'
+import { streamsHeartbeat } from './streams/heartbeat.ts'
+import { onStreamsTimer } from './streams/leave.ts'
+import { deleteLeftovers, displacedBy, leftoverKey } from './streams/leftovers.ts'
+import { isStreamsRecord } from './streams/records.ts'
+import { StreamsGroup } from './streams/streams-group.ts'
 import { Superseded } from './superseded.ts'
 
 /** The group coordinator of one partition of __consumer_offsets. */
@@ -57,11 +65,14 @@ export class GroupCore implements ShardCore<GroupRecord, GroupInput, GroupOutput
       groupMetadata: new VersionedMap(undoLog),
       consumerGroups: new GroupStore((groupId) => new ConsumerGroup(groupId, undoLog)),
       shareGroups: new GroupStore((groupId) => new ShareGroup(groupId, undoLog)),
+      streamsGroups: new GroupStore((groupId) => new StreamsGroup(groupId, undoLog)),
+      leftovers: new VersionedMap(undoLog),
       offsets,
       pendingOffsets: new PendingOffsets(undoLog),
       classicGroups: new Map(),
       consumerSoftState: new Map(),
       shareSoftState: new Map(),
+      streamsSoftState: new Map(),
       history: new GroupHistories(options.settings['group.history.events']),
       loadedAtMs: 0,
       topicChanges: 0,
@@ -71,7 +82,19 @@ export class GroupCore implements ShardCore<GroupRecord, GroupInput, GroupOutput
   }
 
   replay(record: GroupRecord): void {
-    const { groupMetadata, consumerGroups, shareGroups, offsets, pendingOffsets } = this.state
+    if (record.type !== 'offset') {
+      const { leftovers } = this.state
+      for (const tombstone of displacedBy(this.state, record)) {
+        this.apply(tombstone)
+        leftovers.set(leftoverKey(tombstone), tombstone)
+      }
+      if (leftovers.size > 0) leftovers.delete(leftoverKey(record))
+    }
+    this.apply(record)
+  }
+
+  private apply(record: GroupRecord): void {
+    const { groupMetadata, consumerGroups, shareGroups, streamsGroups, offsets, pendingOffsets } = this.state
     this.state.superseded?.note(record)
     switch (record.type) {
       case 'offset':
@@ -91,7 +114,8 @@ export class GroupCore implements ShardCore<GroupRecord, GroupInput, GroupOutput
         consumerGroups.replay(record)
         break
       default:
-        shareGroups.replay(record)
+        if (isStreamsRecord(record)) streamsGroups.replay(record)
+        else shareGroups.replay(record)
     }
   }
 
@@ -123,6 +147,9 @@ export class GroupCore implements ShardCore<GroupRecord, GroupInput, GroupOutput
       watchShareMembers(context, group)
       runUpkeep(context, group)
     }
+    this.state.streamsGroups.pruneAll()
+    for (const group of this.state.streamsGroups) watchStreamsMembers(context, group)
+    deleteLeftovers(context)
     removeOffsetsOfDeletedTopics(context)
     context.setTimer(context.settings['offsets.retention.check.interval.ms'], { type: 'sweep-timer' })
     return context.effects
@@ -191,6 +218,15 @@ function dispatch(context: GroupContext, input: GroupInput): void {
       return consumerHeartbeat(context, input)
     case 'consumer-describe':
       return describeConsumerGroup(context, input)
+    case 'streams-heartbeat':
+      return streamsHeartbeat(context, input)
+    case 'streams-describe':
+      return describeStreamsGroup(context, input)
+    case 'streams-description':
+      return updateDescription(context, input)
+    case 'streams-session-timer':
+    case 'streams-rebalance-timer':
+      return onStreamsTimer(context, input)
     case 'topics-changed':
       return onTopicsChanged(context, input.topics)
     case 'consumer-session-timer':

@@ -10,6 +10,13 @@ const logLines = {
   'assignment-stored': ['debug', 'Group is stable'],
   'target-assigned': ['info', 'Group has a new target assignment'],
   'share-target-assigned': ['info', 'Group has a new target assignment'],
+  'streams-target-assigned': ['info', 'Group has a new target assignment'],
+  'streams-not-ready': ['info', 'Streams group cannot assign tasks yet'],
+  'topology-changed': ['info', 'Streams group has a new topology'],
+  'standbys-missing': [
+    'warn',
+    'Streams group has too few instances for its standby tasks. Start more instances, or lower streams.num.standby.replicas'
+  ],
   'assignment-failed': ['warn', 'Failed to store the group assignment'],
   'became-empty': ['info', 'Group is empty'],
   'member-joined': ['debug', 'Member joined group'],
@@ -28,6 +35,7 @@ export function createGroupObserver(logger: Logger, metrics: Metrics): RuntimeOb
     rebalances: metrics.counter(table.rebalances),
     consumerRebalances: metrics.counter(table.consumerRebalances),
     shareRebalances: metrics.counter(table.shareRebalances),
+    streamsRebalances: metrics.counter(table.streamsRebalances),
     expirations: metrics.counter(table.offsetExpirations),
     deletions: metrics.counter(table.offsetDeletions),
     batches: metrics.counter(table.appendedBatches),
@@ -42,6 +50,7 @@ export function createGroupObserver(logger: Logger, metrics: Metrics): RuntimeOb
       if (event.type === 'generation-formed') counters.rebalances.inc()
       else if (event.type === 'target-assigned') counters.consumerRebalances.inc()
       else if (event.type === 'share-target-assigned') counters.shareRebalances.inc()
+      else if (event.type === 'streams-target-assigned') counters.streamsRebalances.inc()
       else if (event.type === 'member-removed') metrics.counter(table.membersRemoved, { cause: event.cause }).inc()
       else if (event.type === 'offsets-removed' && event.cause === 'expiry') counters.expirations.inc(event.count)
       else if (event.type === 'offsets-removed') counters.deletions.inc(event.count)

@@ -8,7 +8,7 @@ interface StoredGroup<Record> {
   replay(record: Record): void
 }
 
-/** Stores either the consumer groups or the share groups of a coordinator partition. */
+/** Stores the consumer groups, the share groups or the streams groups of a coordinator partition. */
 export class GroupStore<
   Record extends { readonly group: string; readonly value: unknown },
   Group extends StoredGroup<Record>

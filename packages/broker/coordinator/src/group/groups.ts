@@ -1,6 +1,6 @@
 import { CONSUMER_PROTOCOL_TYPE, GroupStateName } from './classic/classic-group.ts'
-import type { ConsumerStateName } from './consumer/consumer-group.ts'
 import type { GroupsState } from './state.ts'
+import type { StreamsStateName } from './streams/streams-group.ts'
 
 /** Whether a group has members, a record or offsets. Pending transactional offsets count too. */
 export function groupExists(state: GroupsState, groupId: string): boolean {
@@ -14,8 +14,8 @@ export function groupExists(state: GroupsState, groupId: string): boolean {
 }
 
 /** Returns the state of a group, or Dead if it does not exist. */
-export function groupStateOf(state: GroupsState, groupId: string): GroupStateName | ConsumerStateName {
-  const group = state.consumerGroups.get(groupId) ?? state.shareGroups.get(groupId)
+export function groupStateOf(state: GroupsState, groupId: string): GroupStateName | StreamsStateName {
+  const group = state.consumerGroups.get(groupId) ?? state.shareGroups.get(groupId) ?? state.streamsGroups.get(groupId)
   return group?.state ?? classicStateOf(state, groupId)
 }
 
@@ -30,6 +30,7 @@ export function* groupIds(state: GroupsState): Generator<string> {
   const { consumerGroups, shareGroups, classicGroups, groupMetadata, offsets, pendingOffsets } = state
   for (const { groupId } of consumerGroups) yield groupId
   for (const { groupId } of shareGroups) if (groupTypeOf(state, groupId) === 'share') yield groupId
+  for (const { groupId } of state.streamsGroups) if (groupTypeOf(state, groupId) === 'streams') yield groupId
   const isListed = (groupId: string): boolean => groupTypeOf(state, groupId) !== 'classic'
   for (const groupId of classicGroups.keys()) if (!isListed(groupId)) yield groupId
   for (const groupId of groupMetadata.keys()) if (!classicGroups.has(groupId) && !isListed(groupId)) yield groupId
@@ -51,7 +52,8 @@ export function protocolTypeOf(state: GroupsState, groupId: string): string {
   return state.classicGroups.get(groupId)?.protocolType ?? state.groupMetadata.get(groupId)?.protocolType ?? ''
 }
 
-export function groupTypeOf(state: GroupsState, groupId: string): 'classic' | 'consumer' | 'share' {
+export function groupTypeOf(state: GroupsState, groupId: string): 'classic' | 'consumer' | 'share' | 'streams' {
   if (state.consumerGroups.get(groupId) !== undefined) return 'consumer'
-  return state.shareGroups.get(groupId) === undefined ? 'classic' : 'share'
+  if (state.shareGroups.get(groupId) !== undefined) return 'share'
+  return state.streamsGroups.get(groupId) === undefined ? 'classic' : 'streams'
 }

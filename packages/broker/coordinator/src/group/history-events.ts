@@ -34,8 +34,12 @@ export function recordInHistory(context: EventContext, event: GroupEvent, held: 
   })
 }
 
-function epochOf({ classicGroups, consumerGroups, shareGroups }: GroupsState, group: string): number {
-  return (consumerGroups.get(group) ?? shareGroups.get(group))?.epoch ?? classicGroups.get(group)?.generation ?? 0
+function epochOf({ classicGroups, consumerGroups, shareGroups, streamsGroups }: GroupsState, group: string): number {
+  return (
+    (consumerGroups.get(group) ?? shareGroups.get(group) ?? streamsGroups.get(group))?.epoch ??
+    classicGroups.get(group)?.generation ??
+    0
+  )
 }
 
 type Description = Omit<HistoryEvent, 'atMs' | 'epoch' | 'partitions'>
@@ -48,6 +52,7 @@ function describe(event: Exclude<GroupEvent, { readonly type: 'group-deleted' }>
       return { what: 'generation', detail: `${members(event)}, led by ${event.leader}, ${event.protocol}` }
     case 'target-assigned':
     case 'share-target-assigned':
+    case 'streams-target-assigned':
       return { what: 'assigned', detail: `${members(event)}, ${event.assignor}` }
     case 'became-empty':
       return { what: 'empty', detail: 'no members' }
@@ -62,6 +67,10 @@ function describe(event: Exclude<GroupEvent, { readonly type: 'group-deleted' }>
       }
     case 'share-states-failed':
       return { what: 'refused', detail: `the share partition state could not be changed: ${event.reason}` }
+    case 'streams-not-ready':
+      return { what: 'rebalance', detail: `no tasks can be assigned: ${event.reason}` }
+    case 'topology-changed':
+      return { what: 'rebalance', detail: `the topology changed: ${event.reason}` }
     case 'offsets-set':
       return { what: 'offsets set', detail: `${event.count} offsets` }
     case 'offsets-removed':
@@ -71,6 +80,7 @@ function describe(event: Exclude<GroupEvent, { readonly type: 'group-deleted' }>
     case 'member-removed':
       return { what: 'left', detail: describeReason(event.cause, event.reason), ...identity(event) }
     case 'assignment-stored':
+    case 'standbys-missing':
       return undefined
   }
 }

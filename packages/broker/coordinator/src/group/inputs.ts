@@ -20,6 +20,7 @@ import type { ClassicStepTimer, ConsumerRebalanceTimer, ConsumerSessionTimer } f
 import type { HistoryEvent } from './history.ts'
 import type { GroupRecord } from './records.ts'
 import type { ShareInput } from './share/inputs.ts'
+import type { StreamsInput } from './streams/inputs.ts'
 
 /** The client that sent a request, as shown by DescribeGroups. */
 export interface GroupClient {
@@ -139,6 +140,7 @@ export type GroupInput =
   | ConsumerGroupHeartbeatInput
   | ConsumerDescribeInput
   | ShareInput
+  | StreamsInput
   | RelocationInput<GroupRecord>
   /** Topics were created, deleted or expanded. This may affect the subscriptions of groups. */
   | { readonly type: 'topics-changed'; readonly topics: ReadonlySet<string> }

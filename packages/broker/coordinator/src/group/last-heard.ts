@@ -3,6 +3,7 @@ import { sessionTimeoutOf } from './consumer/config.ts'
 import type { GroupContext } from './context.ts'
 import type { HeardMember } from './inputs.ts'
 import { shareConfigOf } from './share/config.ts'
+import { streamsConfigOf } from './streams/config.ts'
 
 /** Derives each member's last activity from its session deadline, so heartbeats need no extra bookkeeping. */
 export function lastHeard(context: GroupContext, groupId: string): HeardMember[] {
@@ -12,10 +13,14 @@ export function lastHeard(context: GroupContext, groupId: string): HeardMember[]
     heardAtMs: Math.round(now.wallMs - Math.max(0, now.monotonicMs + timeoutMs - deadlineMs))
   })
   const shareGroup = state.shareGroups.get(groupId)
-  if (shareGroup !== undefined) {
-    const timeoutMs = shareConfigOf(context, groupId)['share.session.timeout.ms']
-    return [...shareGroup.members.keys()].flatMap((id) => {
-      const deadlineMs = state.shareSoftState.get(groupId)?.sessions.deadlineOf(id)
+  const group = shareGroup ?? state.streamsGroups.get(groupId)
+  if (group !== undefined) {
+    const timeoutMs = shareGroup
+      ? shareConfigOf(context, groupId)['share.session.timeout.ms']
+      : streamsConfigOf(context, groupId)['streams.session.timeout.ms']
+    const sessions = (shareGroup ? state.shareSoftState : state.streamsSoftState).get(groupId)?.sessions
+    return [...group.members.keys()].flatMap((id) => {
+      const deadlineMs = sessions?.deadlineOf(id)
       return deadlineMs === undefined ? [] : [heard(id, deadlineMs, timeoutMs)]
     })
   }

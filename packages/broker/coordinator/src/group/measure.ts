@@ -9,6 +9,7 @@ import { groupIds, groupStateOf, groupTypeOf } from './groups.ts'
 import type { GroupInput } from './inputs.ts'
 import type { GroupRecord } from './records.ts'
 import { ShareStateName } from './share/share-group.ts'
+import { StreamsStateName } from './streams/streams-group.ts'
 
 export type GroupRuntime = CoordinatorRuntime<GroupRecord, GroupInput, GroupOutput>
 
@@ -17,7 +18,8 @@ function countGroups(runtime: GroupRuntime) {
   const byType = {
     classic: new Map<string, number>(),
     consumer: new Map<string, number>(),
-    share: new Map<string, number>()
+    share: new Map<string, number>(),
+    streams: new Map<string, number>()
   }
   const totals = { groups: 0, members: 0, offsets: 0 }
   for (const shard of runtime.shards()) {
@@ -30,7 +32,8 @@ function countGroups(runtime: GroupRuntime) {
       totals.groups++
     }
     for (const { members } of state.classicGroups.values()) totals.members += members.size
-    for (const { members } of [...state.consumerGroups, ...state.shareGroups]) totals.members += members.size
+    for (const { members } of [...state.consumerGroups, ...state.shareGroups, ...state.streamsGroups])
+      totals.members += members.size
     totals.offsets += state.offsets.count()
   }
   return { ...byType, ...totals }
@@ -50,6 +53,10 @@ export function measureGroups(metrics: Metrics, runtime: GroupRuntime): void {
   const shareGroupsByState = Object.values(ShareStateName).map(
     (state) => [state, metrics.gauge(table.shareGroups, { state: state.toLowerCase() })] as const
   )
+  const streamsGroupsByState = Object.values(StreamsStateName).map((state) => {
+    const label = state === StreamsStateName.notReady ? 'not_ready' : state.toLowerCase()
+    return [state, metrics.gauge(table.streamsGroups, { state: label })] as const
+  })
   const groups = metrics.gauge(table.groups)
   const members = metrics.gauge(table.members)
   const offsets = metrics.gauge(table.offsets)
@@ -60,6 +67,7 @@ export function measureGroups(metrics: Metrics, runtime: GroupRuntime): void {
     for (const [state, gauge] of byState) gauge.set(counts.classic.get(state) ?? 0)
     for (const [state, gauge] of consumerGroupsByState) gauge.set(counts.consumer.get(state) ?? 0)
     for (const [state, gauge] of shareGroupsByState) gauge.set(counts.share.get(state) ?? 0)
+    for (const [state, gauge] of streamsGroupsByState) gauge.set(counts.streams.get(state) ?? 0)
     groups.set(counts.groups)
     members.set(counts.members)
     offsets.set(counts.offsets)

@@ -11,6 +11,7 @@ import type { GroupRecord } from './records.ts'
 import { appendShareChange } from './share/changes.ts'
 import { shareGroupTombstones } from './share/delete-group.ts'
 import { withNames } from './share/state-partitions.ts'
+import { nextEpochRecord } from './streams/streams-group.ts'
 import { appendTombstones, offsetTombstones } from './tombstones.ts'
 
 export function listMisplacedGroups(
@@ -54,6 +55,14 @@ function emptyGroupRecords({ state, cluster, now }: GroupContext, group: string)
       { type: 'share-group', group, value: { epoch, metadataHash: 0 } },
       { type: 'share-target-epoch', group, value: epoch },
       { type: 'share-states', group, value: withNames(states, cluster.topics) }
+    ]
+  }
+  const streamsGroup = state.streamsGroups.get(group)
+  if (streamsGroup !== undefined) {
+    const { topology } = streamsGroup.header
+    return [
+      nextEpochRecord(streamsGroup),
+      ...(topology ? [{ type: 'streams-topology', group, value: topology } as const] : [])
     ]
   }
   const stored = state.groupMetadata.get(group)

@@ -12,6 +12,8 @@ import type { RecordCodec } from '../runtime/core.ts'
 import { decodeConsumerRecord, encodeConsumerRecord } from './consumer/record-codec.ts'
 import type { CommittedOffset, GroupRecord } from './records.ts'
 import { decodeShareRecord, encodeShareRecord } from './share/record-codec.ts'
+import { decodeStreamsRecord, encodeStreamsRecord } from './streams/record-codec.ts'
+import { isStreamsRecord } from './streams/records.ts'
 
 /** The int16 record type that starts each key in __consumer_offsets. Before 0.9, Kafka used type 0 for offsets. */
 const KeyType = { legacyOffset: 0, offset: 1, group: 2 } as const
@@ -22,7 +24,7 @@ const OFFSET_VALUE_VERSION = 3
 const OFFSET_VALUE_VERSION_WITH_TOPIC_ID = 4
 const OFFSET_VALUE_VERSION_WITH_EXPIRY = 1
 
-/** Kafka's format of __consumer_offsets. Unsupported records, such as those of streams groups, are ignored. */
+/** Kafka's format of __consumer_offsets. Records of unknown types are ignored. */
 export const groupRecordCodec: RecordCodec<GroupRecord> = {
   encode(record) {
     switch (record.type) {
@@ -43,7 +45,7 @@ export const groupRecordCodec: RecordCodec<GroupRecord> = {
       case 'share-states':
         return encodeShareRecord(record)
       default:
-        return encodeConsumerRecord(record)
+        return isStreamsRecord(record) ? encodeStreamsRecord(record) : encodeConsumerRecord(record)
     }
   },
 
@@ -60,7 +62,11 @@ export const groupRecordCodec: RecordCodec<GroupRecord> = {
         return { type: 'group', group, value: value === null ? null : decodeGroup(value) }
       }
       default:
-        return decodeConsumerRecord(type, key, value) ?? decodeShareRecord(type, key, value)
+        return (
+          decodeConsumerRecord(type, key, value) ??
+          decodeShareRecord(type, key, value) ??
+          decodeStreamsRecord(type, key, value)
+        )
     }
   }
 }

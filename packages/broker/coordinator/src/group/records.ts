@@ -1,6 +1,7 @@
 import type { GroupMetadataValue } from '@gregor/protocol/messages/group-metadata-value'
 import type { ConsumerRecord } from './consumer/records.ts'
 import type { ShareRecord } from './share/records.ts'
+import type { StreamsRecord } from './streams/records.ts'
 
 export interface CommittedOffset {
   readonly offset: number
@@ -26,3 +27,4 @@ export type GroupRecord =
   | { readonly type: 'group'; readonly group: string; readonly value: GroupMetadataValue | null }
   | ConsumerRecord
   | ShareRecord
+  | StreamsRecord

@@ -1,3 +1,3 @@
-import type { BrokerConfigValues, groupKeys, ShareSettings } from '@gregor/config'
+import type { BrokerConfigValues, groupKeys, ShareSettings, StreamsSettings } from '@gregor/config'
 
-export type GroupSettings = Pick<BrokerConfigValues, keyof typeof groupKeys> & ShareSettings
+export type GroupSettings = Pick<BrokerConfigValues, keyof typeof groupKeys> & ShareSettings & StreamsSettings

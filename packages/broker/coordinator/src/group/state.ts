@@ -11,6 +11,10 @@ import type { PendingOffsets } from './offsets/pending-offsets.ts'
 import type { ShareRecord } from './share/records.ts'
 import type { ShareGroup } from './share/share-group.ts'
 import type { ShareSoftState } from './share/soft-state.ts'
+import type { GroupLevelRecord } from './streams/leftovers.ts'
+import type { StreamsRecord } from './streams/records.ts'
+import type { StreamsSoftState } from './streams/soft-state.ts'
+import type { StreamsGroup } from './streams/streams-group.ts'
 import type { Superseded } from './superseded.ts'
 
 export interface GroupsState {
@@ -20,6 +24,10 @@ export interface GroupsState {
   readonly consumerGroups: GroupStore<ConsumerRecord, ConsumerGroup>
   /** Hard state: the share groups (KIP-932). They have no committed offsets. No other group can have the same id. */
   readonly shareGroups: GroupStore<ShareRecord, ShareGroup>
+  /** Hard state: the streams groups (KIP-1071). No other group can have the same id. */
+  readonly streamsGroups: GroupStore<StreamsRecord, StreamsGroup>
+  /** Hard state: the tombstones that the log lacks for groups whose id was taken by a group of another kind. */
+  readonly leftovers: VersionedMap<string, GroupLevelRecord>
   /** Hard state: the latest record for each committed offset. */
   readonly offsets: OffsetStore
   /** Hard state: offsets of open transactions. */
@@ -28,6 +36,7 @@ export interface GroupsState {
   readonly classicGroups: Map<string, ClassicGroup>
   readonly consumerSoftState: Map<string, ConsumerSoftState>
   readonly shareSoftState: Map<string, ShareSoftState>
+  readonly streamsSoftState: Map<string, StreamsSoftState>
   /** The events that have occurred since this coordinator was loaded. This is soft state. */
   readonly history: GroupHistories
   /** The wall-clock time at which this coordinator was loaded. */

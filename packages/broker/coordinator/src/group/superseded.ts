@@ -30,7 +30,7 @@ export class Superseded {
       this.#deletingGroup = record.key.group
       this.#add(offsetFact(record.key))
     } else if (record.type === 'share-group') this.#add(`group ${record.group}`)
-    else if (record.type === 'group' || record.type === 'consumer-group') {
+    else if (record.type === 'group' || record.type === 'consumer-group' || record.type === 'streams-group') {
       // If a group's tombstone is not accompanied by offset tombstones, then either the group changed type, or it
       // expired before committing any offsets. In both cases, the offsets that Kafka stored for the group may still be
       // needed.

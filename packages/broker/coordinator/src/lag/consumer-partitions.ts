@@ -6,6 +6,7 @@ import { topicsOfGroup } from '../group/consumer/member-records.ts'
 import { protocolTypeOf } from '../group/groups.ts'
 import type { HistoryEvent } from '../group/history.ts'
 import type { GroupsState } from '../group/state.ts'
+import { partitionsOfTasks } from '../group/streams/task-sets.ts'
 import type { UncommittedPartition } from './member-starts.ts'
 import type { GroupPosition } from './ports.ts'
 
@@ -23,16 +24,21 @@ interface Holder {
 export function consumerPositions(state: GroupsState, topics: TopicsView, group: string): GroupPosition[] {
   const committed = new Map(state.offsets.committedTopics(group))
   const consumerGroup = state.consumerGroups.get(group)
-  const subscribed = consumerGroup ? topicsOfGroup(consumerGroup) : state.classicGroups.get(group)?.subscribedTopics
-  // Consumers that assign partitions manually may read only some partitions of a topic.
-  const readsWholeTopics = protocolTypeOf(state, group) === CONSUMER_PROTOCOL_TYPE
+  const subscribed = consumerGroup
+    ? topicsOfGroup(consumerGroup)
+    : (state.streamsGroups.get(group) ?? state.classicGroups.get(group))?.subscribedTopics
+  const isWhole = readsWholeTopics(state, group)
   return [...(subscribed?.size ? subscribed : committed.keys())].flatMap((topic) => {
     const offsets = new Map(committed.get(topic))
     const length = topics.byName(topic)?.partitionCount ?? 0
-    const partitions = readsWholeTopics ? Array.from({ length }, (_, partition) => partition) : [...offsets.keys()]
+    const partitions = isWhole ? Array.from({ length }, (_, partition) => partition) : [...offsets.keys()]
     return partitions.map((partition) => ({ topic, partition, offset: offsets.get(partition)?.offset }))
   })
 }
+
+/** Consumers that assign partitions manually may read only some partitions of a topic. */
+export const readsWholeTopics = (state: GroupsState, group: string): boolean =>
+  [CONSUMER_PROTOCOL_TYPE, 'streams'].includes(protocolTypeOf(state, group))
 
 export function uncommittedPartitions(state: GroupsState, topics: TopicsView, group: string): UncommittedPartition[] {
   return holdersOf(state, topics, group).flatMap(({ assigned, ...member }) => {
@@ -46,6 +52,13 @@ export function uncommittedPartitions(state: GroupsState, topics: TopicsView, gr
 }
 
 function holdersOf(state: GroupsState, topics: TopicsView, group: string): Holder[] {
+  const streamsGroup = state.streamsGroups.get(group)
+  const topology = streamsGroup?.header.topology
+  if (streamsGroup !== undefined && topology !== undefined)
+    return Array.from(streamsGroup.members.entries(), ([memberId, { clientId, clientHost }]) => {
+      const assigned = partitionsOfTasks(topology, topics, streamsGroup.currentOf(memberId).assigned.active)
+      return { memberId, clientId, clientHost, assigned }
+    })
   if (protocolTypeOf(state, group) !== CONSUMER_PROTOCOL_TYPE) return []
   const consumerGroup = state.consumerGroups.get(group)
   if (consumerGroup !== undefined)

@@ -1,9 +1,9 @@
-import { CONSUMER_PROTOCOL_TYPE, GroupStateName } from '../group/classic/classic-group.ts'
+import { GroupStateName } from '../group/classic/classic-group.ts'
 import { GroupCore } from '../group/group-core.ts'
-import { groupIds, groupStateOf, protocolTypeOf } from '../group/groups.ts'
+import { groupIds, groupStateOf } from '../group/groups.ts'
 import type { GroupRuntime } from '../group/measure.ts'
 import type { GroupsState } from '../group/state.ts'
-import { consumerPositions, uncommittedPartitions } from './consumer-partitions.ts'
+import { consumerPositions, readsWholeTopics, uncommittedPartitions } from './consumer-partitions.ts'
 import type { MemberStarts } from './member-starts.ts'
 import type { GroupPosition } from './ports.ts'
 import { type ShareOffsetPorts, sharePositions } from './share-offsets.ts'
@@ -29,7 +29,7 @@ export function positionsOf(runtime: GroupRuntime, ports: Ports): readonly Group
   for (const state of activeStates(runtime)) {
     for (const group of groupIds(state)) {
       const hasMembers = groupStateOf(state, group) !== GroupStateName.empty
-      if (state.offsets.hasAny(group) || (hasMembers && protocolTypeOf(state, group) === CONSUMER_PROTOCOL_TYPE))
+      if (state.offsets.hasAny(group) || (hasMembers && readsWholeTopics(state, group)))
         found.push({ group, read: () => withStarts(state, ports, group), hasMembers })
     }
     for (const { groupId: group, members, committed } of state.shareGroups) {

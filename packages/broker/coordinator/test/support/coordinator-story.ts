@@ -25,6 +25,7 @@ export class CoordinatorStory {
   readonly coordinator: GroupCoordinator
   readonly shareStates = new MemoryShareStates()
   whyNoShareGroups: string | undefined
+  whyNoStreamsGroups: string | undefined
   partitionCount = PARTITIONS
   private readonly collectors: (() => void)[] = []
 
@@ -38,7 +39,12 @@ export class CoordinatorStory {
     this.log = log
     this.coordinator = new GroupCoordinator({
       settings: { ...defaultSettings, ...settings },
-      cluster: { topics: this.topics, overrides: () => new Map(), whyNoShareGroups: () => this.whyNoShareGroups },
+      cluster: {
+        topics: this.topics,
+        overrides: () => new Map(),
+        whyNoShareGroups: () => this.whyNoShareGroups,
+        whyNoStreamsGroups: () => this.whyNoStreamsGroups
+      },
       shareStates: this.shareStates,
       ...(lag && { lag }),
       log,

@@ -100,7 +100,8 @@ export class GroupStory {
       cluster: {
         topics,
         overrides: (groupId) => (groupId === 'g' ? this.overrides : new Map()),
-        whyNoShareGroups: () => this.whyNoShareGroups
+        whyNoShareGroups: () => this.whyNoShareGroups,
+        whyNoStreamsGroups: () => undefined
       }
     })
     // Avoid reusing ids that an earlier coordinator generated.

@@ -1,7 +1,15 @@
 import { TopicId } from '@gregor/base'
 import { ConfigResourceType } from '@gregor/config'
 import type { ClusterView, TopicView } from '@gregor/coordinator'
-import { finalizedLevel, type MetadataImage, shareGroupsAreOff, shareVersion, type TopicImage } from '@gregor/metadata'
+import {
+  finalizedLevel,
+  type MetadataImage,
+  shareGroupsAreOff,
+  shareVersion,
+  streamsGroupsAreOff,
+  streamsVersion,
+  type TopicImage
+} from '@gregor/metadata'
 
 export function clusterView(image: MetadataImage): ClusterView {
   return {
@@ -16,7 +24,8 @@ export function clusterView(image: MetadataImage): ClusterView {
       }
     },
     overrides: (groupId) => image.configOverrides(ConfigResourceType.group, groupId),
-    whyNoShareGroups: () => (finalizedLevel(image, shareVersion) === 0 ? shareGroupsAreOff : undefined)
+    whyNoShareGroups: () => (finalizedLevel(image, shareVersion) === 0 ? shareGroupsAreOff : undefined),
+    whyNoStreamsGroups: () => (finalizedLevel(image, streamsVersion) === 0 ? streamsGroupsAreOff : undefined)
   }
 }
 

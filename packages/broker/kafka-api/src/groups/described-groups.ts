@@ -2,7 +2,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { groupOperations } from '../metadata/authorized-operations.ts'
 import type { Failure } from '../requests/handler.ts'
 
-/** The error result for a consumer group or share group that cannot be described. */
+/** The error result for a consumer, share or streams group that cannot be described. */
 export const undescribedGroup = (groupId: string, failure: Failure) => ({
   ...failure,
   groupId,

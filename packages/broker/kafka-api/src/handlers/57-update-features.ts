@@ -14,7 +14,7 @@ type Ports = ForwardPorts & PortsOf<'clock' | 'scheduler' | 'metadata'>
  * Behavior:
  * - The request is forwarded to the active controller (KIP-584). This broker then waits, up to the request's timeout,
  *   until its own ApiVersions responses have the new level.
- * - Only the levels of Gregor's own features, share.version and transaction.version can be changed.
+ * - Only the levels of Gregor's own features, share.version, streams.version and transaction.version can be changed.
  * - A level can be raised only if all nodes support it.
  * - If one update fails, they all fail.
  *

@@ -29,7 +29,8 @@ import {
   consumerGroupDescribeAccess,
   describeGroupsAccess,
   listGroupsAccess,
-  shareGroupDescribeAccess
+  shareGroupDescribeAccess,
+  streamsGroupDescribeAccess
 } from '../access/apis/group-descriptions.ts'
 import { shareRecordsAccess } from '../access/apis/share-records.ts'
 import {
@@ -38,6 +39,7 @@ import {
   describeShareGroupOffsetsAccess,
   shareGroupHeartbeatAccess
 } from '../access/apis/share-groups.ts'
+import { streamsGroupHeartbeatAccess, topologyDescriptionAccess } from '../access/apis/streams-groups.ts'
 import {
   addOffsetsToTxnAccess,
   addPartitionsToTxnAccess,
@@ -116,9 +118,12 @@ import { shareFetchHandler } from './78-share-fetch.ts'
 import { shareAcknowledgeHandler } from './79-share-acknowledge.ts'
 import { addRaftVoterHandler } from './80-add-raft-voter.ts'
 import { removeRaftVoterHandler } from './81-remove-raft-voter.ts'
+import { streamsGroupHeartbeatHandler } from './88-streams-group-heartbeat.ts'
+import { streamsGroupDescribeHandler } from './89-streams-group-describe.ts'
 import { describeShareGroupOffsetsHandler } from './90-describe-share-group-offsets.ts'
 import { alterShareGroupOffsetsHandler } from './91-alter-share-group-offsets.ts'
 import { deleteShareGroupOffsetsHandler } from './92-delete-share-group-offsets.ts'
+import { topologyDescriptionHandler } from './93-streams-group-topology-description-update.ts'
 import { unregisterControllerHandler } from './94-unregister-controller.ts'
 
 const groupIdOf = ({ groupId }: { readonly groupId: string }): string => groupId
@@ -216,9 +221,12 @@ const apis: readonly ApiRow<HandlerPorts>[] = [
   row(shareAcknowledgeHandler, shareRecordsAccess()),
   row(addRaftVoterHandler, onCluster(cluster.alter)),
   row(removeRaftVoterHandler, onCluster(cluster.alter)),
+  row(streamsGroupHeartbeatHandler, streamsGroupHeartbeatAccess),
+  row(streamsGroupDescribeHandler, streamsGroupDescribeAccess),
   row(describeShareGroupOffsetsHandler, describeShareGroupOffsetsAccess),
   row(alterShareGroupOffsetsHandler, alterShareGroupOffsetsAccess),
   row(deleteShareGroupOffsetsHandler, deleteShareGroupOffsetsAccess),
+  row(topologyDescriptionHandler, topologyDescriptionAccess),
   row(unregisterControllerHandler, onCluster(cluster.alter))
 ]
 

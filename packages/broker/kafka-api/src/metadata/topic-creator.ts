@@ -1,11 +1,12 @@
 import type { Scheduler } from '@gregor/base'
 import type { BrokerConfigValues } from '@gregor/config'
 import { internalTopics, topicNameProblem } from '@gregor/metadata'
-import { ErrorCode, ProtocolError } from '@gregor/protocol'
+import { ErrorCode, errorInfo, ProtocolError } from '@gregor/protocol'
 import { CreateTopicsApi, type CreatableTopicInput } from '@gregor/protocol/messages/create-topics'
 import { actor, type AuditLog } from '../audit/audit-log.ts'
 import type { AdminForwarder, MetadataSource } from '../ports.ts'
 import { forwardedFrom } from '../requests/forward.ts'
+import type { Failure } from '../requests/handler.ts'
 import type { RequestContext } from '../requests/request-context.ts'
 import { shareGroupStateSpec } from '../share-state/state-topic.ts'
 import { awaitImage, topicServes } from './await-image.ts'
@@ -39,7 +40,7 @@ export async function ensureInternalTopic(
   if (metadata.image.topicByName(name) === undefined) await topicCreator.create([name], user)
 }
 
-interface Ports {
+export interface TopicCreationPorts {
   readonly metadata: MetadataSource
   readonly controller: AdminForwarder
   readonly scheduler: Scheduler
@@ -48,7 +49,7 @@ interface Ports {
   readonly audit?: AuditLog
 }
 
-export function createTopicCreator(ports: Ports): TopicCreator {
+export function createTopicCreator(ports: TopicCreationPorts): TopicCreator {
   const inFlight = new Map<string, Promise<ReadonlyMap<string, number>>>()
 
   const begin = (names: readonly string[], user: TopicUser): void => {
@@ -77,37 +78,55 @@ export function createTopicCreator(ports: Ports): TopicCreator {
   }
 }
 
-/** Never rejects. If the controller is unreachable, the client has to retry. */
 async function createAll(
-  ports: Ports,
+  ports: TopicCreationPorts,
   names: readonly string[],
   user: TopicUser
 ): Promise<ReadonlyMap<string, number>> {
+  const topics = names.map((name) => topicSpec(name, ports.settings))
+  const failures = await createTopicsFor(ports, user, { topics, details: 'on first use' })
+  return new Map(Array.from(failures, ([name, { errorCode }]) => [name, codeForClients(errorCode)]))
+}
+
+/**
+ * Creates topics in a client's name, and waits a few seconds for their leaders. Returns the topics that could not be
+ * created, and never rejects. `details` is the text for the audit log.
+ */
+export async function createTopicsFor(
+  ports: TopicCreationPorts,
+  user: TopicUser,
+  { topics, details }: { readonly topics: readonly CreatableTopicInput[]; readonly details: string }
+): Promise<ReadonlyMap<string, Failure>> {
   const timeoutMs = ports.settings['request.timeout.ms']
+  const names = topics.map(({ name }) => name)
   const report = (name: string, errorCode: number): void => {
-    const change = { operation: CreateTopicsApi.name, resource: `topic ${name}`, details: 'on first use' }
+    const change = { operation: CreateTopicsApi.name, resource: `topic ${name}`, details }
     ports.audit?.changed({ ...actor(user.connection), ...change }, errorCode)
   }
-  const request = { topics: names.map((name) => topicSpec(name, ports.settings)), timeoutMs }
   try {
-    const response = await ports.controller.forward(CreateTopicsApi, CREATE_TOPICS_VERSION, request, {
-      timeoutMs,
-      from: forwardedFrom(user)
-    })
-    for (const { name, errorCode } of response.topics) {
-      if (errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS) report(name, errorCode)
-    }
-    const failures = new Map(
-      response.topics
-        .filter(({ errorCode }) => errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS)
-        .map(({ name, errorCode }) => [name, codeForClients(errorCode)])
+    const options = { timeoutMs, from: forwardedFrom(user) }
+    const response = await ports.controller.forward(
+      CreateTopicsApi,
+      CREATE_TOPICS_VERSION,
+      { topics, timeoutMs },
+      options
     )
+    const failures = new Map<string, Failure>()
+    for (const { name, errorCode, errorMessage } of response.topics) {
+      if (errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) continue
+      report(name, errorCode)
+      if (errorCode !== ErrorCode.NONE)
+        failures.set(name, { errorCode, errorMessage: errorMessage ?? errorInfo(errorCode).message })
+    }
     const created = names.filter((name) => !failures.has(name))
     await awaitImage(ports, (image) => created.every((name) => topicServes(image, name)), LEADER_WAIT_MS)
     return failures
   } catch (error) {
     for (const name of names) report(name, error instanceof ProtocolError ? error.code : ErrorCode.REQUEST_TIMED_OUT)
-    return new Map(names.map((name) => [name, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION]))
+    // Clients retry after this error code.
+    const errorCode = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+    const errorMessage = 'No active controller handled the request. Check the cluster with gregor doctor'
+    return new Map(names.map((name) => [name, { errorCode, errorMessage }]))
   }
 }
 

@@ -5,6 +5,7 @@ import type { AuditLog } from '../audit/audit-log.ts'
 import { liveSettings } from '../configs/live-settings.ts'
 import { registerFetchSessionGauges } from '../fetch/fetch-session-gauges.ts'
 import { FetchSessionCache } from '../fetch/fetch-sessions.ts'
+import { StreamsTopics } from '../groups/streams-topics.ts'
 import { RecentlyFenced } from '../metadata/recently-fenced.ts'
 import { StartingBrokers } from '../metadata/starting-brokers.ts'
 import { createTopicCreator } from '../metadata/topic-creator.ts'
@@ -65,6 +66,7 @@ export function createHandlerPorts(options: HandlerPortOptions) {
     recentlyFenced: new RecentlyFenced(ports),
     startingBrokers: new StartingBrokers({ ...ports, nodeId }),
     topicCreator: createTopicCreator({ ...ports, settings: values, audit }),
+    streamsTopics: new StreamsTopics({ ...ports, settings: values, audit }),
     topicGuards: new TopicGuards(ports.metadata, values),
     producerIds: new ProducerIdManager(ports.controller, ports.metadata.image),
     sessions,

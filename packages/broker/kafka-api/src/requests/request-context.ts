@@ -42,6 +42,8 @@ export interface RequestContext {
   readonly leases?: Lease[]
   /** Whether the client is authorized to use a topic in this request. If undefined, all topics are allowed. */
   readonly mayUseTopic?: (topic: string) => boolean
+  /** Returns the reason why the client may not create a topic, if there is one. If undefined, it may create any. */
+  readonly whyNotCreate?: (topic: string) => string | undefined
 }
 
 /** A handler throws this to close the connection when it cannot respond. The message is logged. */

@@ -16,6 +16,7 @@ import { quotaKeys } from './broker/quota-keys.ts'
 import { replicationKeys } from './broker/replication-keys.ts'
 import { saslKeys } from './broker/sasl-keys.ts'
 import { shareKeys } from './broker/share-keys.ts'
+import { streamsKeys } from './broker/streams-keys.ts'
 import { tierKeys } from './broker/tier-keys.ts'
 import { tlsKeys } from './broker/tls-keys.ts'
 import { topicDefaultKeys } from './broker/topic-default-keys.ts'
@@ -36,6 +37,7 @@ export const brokerKeys = {
   ...balanceKeys,
   ...groupKeys,
   ...shareKeys,
+  ...streamsKeys,
   ...transactionKeys,
   ...networkKeys,
   ...quotaKeys,

@@ -1,6 +1,6 @@
 import { type ConfigKey, configKeys, intKey } from '../config-key.ts'
 import { shareGroupKeys } from './share-group-keys.ts'
-import { unsupportedGroupKeys } from './unsupported-group-keys.ts'
+import { streamsGroupKeys } from './streams-group-keys.ts'
 
 /** Per-group configs (config resource type GROUP). The names are the same as in Kafka. */
 export const consumerGroupKeys = configKeys({
@@ -27,9 +27,9 @@ export const consumerGroupKeys = configKeys({
 
 export type ConsumerGroupKeyName = keyof typeof consumerGroupKeys
 
-/** Every config that a group may have, including those for unsupported group types. */
+/** Every config that a group may have. */
 export const allGroupKeys: ReadonlyMap<string, ConfigKey> = new Map<string, ConfigKey>([
   ...Object.entries(consumerGroupKeys),
   ...Object.entries(shareGroupKeys),
-  ...Object.entries(unsupportedGroupKeys)
+  ...Object.entries(streamsGroupKeys)
 ])

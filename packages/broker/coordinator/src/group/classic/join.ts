@@ -7,6 +7,7 @@ import { groupTypeOf } from '../groups.ts'
 import type { JoinInput } from '../inputs.ts'
 import { memberIdFor, needsMemberId } from '../member-ids.ts'
 import { replaceConsumerGroup, takeOverFromLast, takesOverFromLast } from '../migration/take-over.ts'
+import { replaceStreamsGroup } from '../streams/changes.ts'
 import { createClassicGroup, createMember, GroupStateName, type ClassicGroup, type Member } from './classic-group.ts'
 import { addMember, awaitJoin, emitJoin, removeMember, validateMember } from './members.ts'
 import { copyProtocols, countProtocols, rebalanceTimeoutOfJoin, sameProtocols, supportsProtocols } from './protocols.ts'
@@ -29,6 +30,9 @@ export function join(context: GroupContext, input: JoinInput): void {
     return reject(ErrorCode.INVALID_SESSION_TIMEOUT)
   }
   if (groupTypeOf(context.state, request.groupId) === 'share') return reject(ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
+  const streamsGroup = context.state.streamsGroups.get(request.groupId)
+  if (streamsGroup !== undefined && streamsGroup.members.size > 0) return reject(ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
+  if (streamsGroup !== undefined && request.memberId === '') replaceStreamsGroup(context, streamsGroup)
   const consumerGroup = context.state.consumerGroups.get(request.groupId)
   if (consumerGroup !== undefined && consumerGroup.members.size > 0) {
     if (!takesOverFromLast(context, consumerGroup, request)) return joinConsumerGroup(context, consumerGroup, input)

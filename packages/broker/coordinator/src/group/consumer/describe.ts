@@ -12,6 +12,13 @@ import { chooseAssignor } from './target.ts'
 /** The default value of authorizedOperations. The request handler replaces it if the client requested the field. */
 export const OPERATIONS_NOT_REQUESTED = -(2 ** 31)
 
+/** The request that describes each type of group other than classic groups. */
+export const describedBy = {
+  consumer: 'ConsumerGroupDescribe',
+  share: 'ShareGroupDescribe',
+  streams: 'StreamsGroupDescribe'
+} as const
+
 /** Kafka's codes for the protocol that a member uses (KIP-1099). */
 const MemberType = { classic: 0, consumer: 1 } as const
 
@@ -19,9 +26,10 @@ const MemberType = { classic: 0, consumer: 1 } as const
 export function describeConsumerGroup(context: GroupContext, { groupId, requestId }: ConsumerDescribeInput): void {
   const group = context.state.consumerGroups.committed(groupId)
   if (group === undefined) {
+    const type = groupTypeOf(context.state, groupId)
     const message =
-      groupTypeOf(context.state, groupId) === 'share'
-        ? `Group ${groupId} is not a consumer group. It is a share group: use ShareGroupDescribe`
+      type === 'share' || type === 'streams'
+        ? `Group ${groupId} is not a consumer group. It is a ${type} group: use ${describedBy[type]}`
         : `Group ${groupId} is not a consumer group, or does not exist`
     context.respond(requestId, groupDescribeFailure(groupId, rejection(ErrorCode.GROUP_ID_NOT_FOUND, message)))
     return

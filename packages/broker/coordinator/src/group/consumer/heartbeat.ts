@@ -116,8 +116,10 @@ function openGroup(
 ): { readonly rejection: Rejection } | OpenedGroup {
   const group = context.state.consumerGroups.get(groupId)
   if (group !== undefined) return { group, records: [] }
-  if (groupTypeOf(context.state, groupId) === 'share') {
-    const message = `Group ${groupId} is not a consumer group. It is a share group: use another group id, or a share consumer`
+  const type = groupTypeOf(context.state, groupId)
+  if (type === 'share' || type === 'streams') {
+    const client = type === 'share' ? 'a share consumer' : 'Kafka Streams with group.protocol=streams'
+    const message = `Group ${groupId} is not a consumer group. It is a ${type} group: use another group id, or ${client}`
     return { rejection: rejection(ErrorCode.GROUP_ID_NOT_FOUND, message) }
   }
   if (memberEpoch !== MemberEpoch.joining) {

@@ -1,10 +1,11 @@
 import { ErrorCode } from '@gregor/protocol'
 import type { GroupContext } from '../context.ts'
+import type { StreamsGroup } from '../streams/streams-group.ts'
 import { isCurrentEpoch } from './classic-members/members.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 
 /** From this version on, OffsetCommit supports member epochs. */
-const MEMBER_EPOCH_VERSION = 9
+export const MEMBER_EPOCH_VERSION = 9
 
 /**
  * Returns NONE if the member may commit offsets with this epoch. A member with an old epoch may have lost partitions,
@@ -31,7 +32,7 @@ export function checkCommitOfMember(
 
 /** Returns NONE if the member may fetch offsets with this epoch, or if there is no member id (an admin client). */
 export function checkFetchOfMember(
-  group: ConsumerGroup,
+  group: ConsumerGroup | StreamsGroup,
   { memberId, memberEpoch }: { readonly memberId: string | null; readonly memberEpoch: number }
 ): ErrorCode {
   if (memberId === null && memberEpoch < 0) return ErrorCode.NONE

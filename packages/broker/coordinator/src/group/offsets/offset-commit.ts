@@ -4,11 +4,12 @@ import type { OffsetCommitRequest } from '@gregor/protocol/messages/offset-commi
 import { GroupStateName } from '../classic/classic-group.ts'
 import { isCurrentGeneration, validateMember } from '../classic/members.ts'
 import { extendSession } from '../classic/session.ts'
-import { checkCommitOfMember } from '../consumer/member-offsets.ts'
+import { checkCommitOfMember, MEMBER_EPOCH_VERSION } from '../consumer/member-offsets.ts'
 import { extendConsumerSession } from '../consumer/sessions.ts'
 import type { GroupContext } from '../context.ts'
 import { groupExists, groupTypeOf } from '../groups.ts'
 import type { OffsetCommitInput } from '../inputs.ts'
+import { checkStreamsCommit } from '../streams/member-offsets.ts'
 import { appendOffsets, commitFailure } from './append-offsets.ts'
 import { admitLinkCommit } from './link-commit.ts'
 
@@ -39,6 +40,11 @@ export function commitOffsets(context: GroupContext, { request, requestId, versi
 function validateCommit(context: GroupContext, request: OffsetCommitRequest, version: number): ErrorCode {
   const { groupId, memberId, groupInstanceId, generationIdOrMemberEpoch: generation } = request
   if (groupTypeOf(context.state, groupId) === 'share') return ErrorCode.GROUP_ID_NOT_FOUND
+  const streamsGroup = context.state.streamsGroups.get(groupId)
+  if (streamsGroup !== undefined) {
+    const isTooOld = version < MEMBER_EPOCH_VERSION && streamsGroup.members.has(memberId)
+    return isTooOld ? ErrorCode.UNSUPPORTED_VERSION : checkStreamsCommit(streamsGroup, request)
+  }
   const consumerGroup = context.state.consumerGroups.get(groupId)
   if (consumerGroup !== undefined)
     return checkCommitOfMember(context, consumerGroup, { memberId, memberEpoch: generation, version })

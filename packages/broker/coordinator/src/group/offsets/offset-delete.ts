@@ -48,10 +48,8 @@ export function deleteOffsets(context: GroupContext, { request, requestId }: Off
 
 function subscriptionsOf({ state }: GroupContext, groupId: string): (topic: string) => boolean {
   const consumerGroup = state.consumerGroups.get(groupId)
-  if (consumerGroup !== undefined) {
-    const topics = topicsOfGroup(consumerGroup)
-    return (topic) => topics.has(topic)
-  }
+  const topics = consumerGroup ? topicsOfGroup(consumerGroup) : state.streamsGroups.get(groupId)?.subscribedTopics
+  if (topics !== undefined) return (topic) => topics.has(topic)
   const group = state.classicGroups.get(groupId)
   return (topic) => group !== undefined && group.members.size > 0 && isSubscribedTo(group, topic)
 }
@@ -59,7 +57,7 @@ function subscriptionsOf({ state }: GroupContext, groupId: string): (topic: stri
 /** If the group has members, they must be consumers. The coordinator cannot read other clients' subscriptions. */
 function validate(context: GroupContext, groupId: string): ErrorCode {
   const type = groupTypeOf(context.state, groupId)
-  if (type !== 'classic') return type === 'consumer' ? ErrorCode.NONE : ErrorCode.GROUP_ID_NOT_FOUND
+  if (type !== 'classic') return type === 'share' ? ErrorCode.GROUP_ID_NOT_FOUND : ErrorCode.NONE
   const state = classicStateOf(context.state, groupId)
   if (state === GroupStateName.dead) return ErrorCode.GROUP_ID_NOT_FOUND
   const isConsumer = context.state.classicGroups.get(groupId)?.protocolType === CONSUMER_PROTOCOL_TYPE

@@ -13,8 +13,8 @@ import { offsetFetchFailure } from './offset-fetch-versions.ts'
  * requireStable, it returns UNSTABLE_OFFSET_COMMIT if an open transaction may still change an offset (KIP-447).
  */
 export function fetchOffsets(context: GroupContext, { group, requestId, requireStable }: OffsetFetchInput): void {
-  const consumerGroup = context.state.consumerGroups.get(group.groupId)
-  const rejection = consumerGroup === undefined ? ErrorCode.NONE : checkFetchOfMember(consumerGroup, group)
+  const withEpochs = context.state.consumerGroups.get(group.groupId) ?? context.state.streamsGroups.get(group.groupId)
+  const rejection = withEpochs === undefined ? ErrorCode.NONE : checkFetchOfMember(withEpochs, group)
   if (rejection !== ErrorCode.NONE) {
     context.respond(requestId, offsetFetchFailure(group, rejection))
     return

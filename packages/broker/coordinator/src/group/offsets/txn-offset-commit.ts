@@ -5,6 +5,7 @@ import { isCurrentGeneration, validateMember } from '../classic/members.ts'
 import type { GroupContext } from '../context.ts'
 import { groupExists, groupTypeOf } from '../groups.ts'
 import type { TxnOffsetCommitInput } from '../inputs.ts'
+import { checkStreamsCommit } from '../streams/member-offsets.ts'
 import { appendOffsets, commitFailure } from './append-offsets.ts'
 
 /** TxnOffsetCommit (key 28). The offsets take effect when the producer's transaction is committed. */
@@ -27,6 +28,12 @@ function validate(context: GroupContext, request: TxnOffsetCommitRequest): Error
   const { groupId, memberId, groupInstanceId, generationIdOrMemberEpoch: generation } = request
   if (groupTypeOf(context.state, groupId) === 'share') return ErrorCode.GROUP_ID_NOT_FOUND
   const anonymous = generation < 0 && memberId === '' && groupInstanceId === null
+  const streamsGroup = context.state.streamsGroups.get(groupId)
+  if (streamsGroup !== undefined) {
+    const errorCode = anonymous ? ErrorCode.NONE : checkStreamsCommit(streamsGroup, request)
+    // Producers know only the error code of classic groups.
+    return errorCode === ErrorCode.STALE_MEMBER_EPOCH ? ErrorCode.ILLEGAL_GENERATION : errorCode
+  }
   const consumerGroup = context.state.consumerGroups.get(groupId)
   if (consumerGroup !== undefined) {
     if (anonymous) return ErrorCode.NONE

@@ -7,11 +7,13 @@ import {
 } from '@gregor/protocol/messages/describe-groups'
 import type { ListGroupsRequest, ListGroupsResponseInput } from '@gregor/protocol/messages/list-groups'
 import { ShareGroupDescribeApi } from '@gregor/protocol/messages/share-group-describe'
+import { type DescribedGroupInput, StreamsGroupDescribeApi } from '@gregor/protocol/messages/streams-group-describe'
 import { undescribedGroup } from '../../groups/described-groups.ts'
 import { groupOperations } from '../../metadata/authorized-operations.ts'
 import { type Access, onEach, withResponse } from '../access.ts'
 import type { ClientPermissions } from '../client-permissions.ts'
 import { cluster, group, topic } from '../permissions.ts'
+import { topicsOfSubtopologies } from './streams-groups.ts'
 
 export const listGroupsAccess: Access<ListGroupsRequest, ListGroupsResponseInput> = {
   needs: [{ permissions: [cluster.describe, group.describe], hides: true }],
@@ -42,9 +44,17 @@ export const describeGroupsAccess: Access<DescribeGroupsRequest, DescribeGroupsR
 const eachGroup = { items: 'groupIds', answers: 'groups', name: (groupId: string) => groupId } as const
 
 export const consumerGroupDescribeAccess = withVisibleTopics(
-  onEach(ConsumerGroupDescribeApi, group.describe, eachGroup)
+  onEach(ConsumerGroupDescribeApi, group.describe, eachGroup),
+  assignedTopics
 )
-export const shareGroupDescribeAccess = withVisibleTopics(onEach(ShareGroupDescribeApi, group.describe, eachGroup))
+export const shareGroupDescribeAccess = withVisibleTopics(
+  onEach(ShareGroupDescribeApi, group.describe, eachGroup),
+  assignedTopics
+)
+export const streamsGroupDescribeAccess = withVisibleTopics(
+  onEach(StreamsGroupDescribeApi, group.describe, eachGroup),
+  topicsOfTopology
+)
 
 interface AssignedGroup {
   readonly groupId: string
@@ -52,8 +62,9 @@ interface AssignedGroup {
 }
 
 /** Hides a group if the client is not allowed to describe one of the group's topics. */
-function withVisibleTopics<Request, ResponseInput extends { readonly groups: readonly AssignedGroup[] }>(
-  eachOne: Access<Request, ResponseInput>
+function withVisibleTopics<Request, ResponseInput extends { readonly groups: readonly { readonly groupId: string }[] }>(
+  eachOne: Access<Request, ResponseInput>,
+  topicsOf: (described: ResponseInput['groups'][number]) => readonly string[]
 ): Access<Request, ResponseInput> {
   return {
     needs: [...eachOne.needs, { permissions: [topic.describe], when: 'every topic that the members use' }],
@@ -68,10 +79,22 @@ function withVisibleTopics<Request, ResponseInput extends { readonly groups: rea
   }
 }
 
-function topicsOf({ members }: AssignedGroup): readonly string[] {
+function assignedTopics({ members }: AssignedGroup): readonly string[] {
   return members
     .flatMap(({ assignment, targetAssignment }) => [assignment, targetAssignment ?? assignment])
     .flatMap(({ topicPartitions }) => topicPartitions.map(({ topicName }) => topicName))
+}
+
+/** The description also names output topics and the topics of global stores, which the topology omits. */
+function topicsOfTopology({ topology, topologyDescription: description }: DescribedGroupInput): readonly string[] {
+  const nodes = [
+    ...(description?.subtopologies.flatMap(({ nodes }) => nodes) ?? []),
+    ...(description?.globalStores.map(({ source }) => source) ?? [])
+  ]
+  return [
+    ...topicsOfSubtopologies(topology?.subtopologies ?? []),
+    ...nodes.flatMap(({ sourceTopics, sinkTopic }) => [...sourceTopics, ...(sinkTopic ? [sinkTopic] : [])])
+  ]
 }
 
 const hiddenTopics = {

@@ -22,9 +22,9 @@ export const groupKeys = configKeys({
     doc: 'The maximum number of members in a group.'
   }),
   'group.coordinator.rebalance.protocols': listKey({
-    defaultValue: ['classic', 'consumer'],
+    defaultValue: ['classic', 'consumer', 'streams'],
     allowed: ['classic', 'consumer', 'share', 'streams'],
-    doc: 'The protocols that groups may use. Share groups are controlled by the share.version feature instead. The value "streams" is accepted, but streams groups are not supported yet.'
+    doc: 'The protocols that groups may use. Share groups are controlled by the share.version feature instead. Streams groups also need the streams.version feature.'
   }),
   'group.consumer.session.timeout.ms': intKey({
     defaultValue: 45_000,

@@ -28,22 +28,7 @@ export const unsupportedKeys: Readonly<Record<string, ConfigKey>> = Object.fromE
     ['replication.quota.window.num', 'int', 11],
     ['replication.quota.window.size.seconds', 'int', 1]
   ]),
-  ...group('streams groups are not supported yet. Run Kafka Streams with group.protocol=classic.', [
-    ['group.streams.assignment.interval.ms', 'int', 1_000, { dynamic: true }],
-    ['group.streams.assignors', 'list', ['sticky']],
-    ['group.streams.heartbeat.interval.ms', 'int', 5_000],
-    ['group.streams.initial.rebalance.delay.ms', 'int', 3_000],
-    ['group.streams.max.assignment.interval.ms', 'int', 15_000],
-    ['group.streams.max.heartbeat.interval.ms', 'int', 15_000],
-    ['group.streams.max.session.timeout.ms', 'int', 60_000],
-    ['group.streams.max.size', 'int', 2_147_483_647],
-    ['group.streams.max.standby.replicas', 'int', 2],
-    ['group.streams.min.assignment.interval.ms', 'int', 0],
-    ['group.streams.min.heartbeat.interval.ms', 'int', 5_000],
-    ['group.streams.min.session.timeout.ms', 'int', 45_000],
-    ['group.streams.num.standby.replicas', 'int', 0],
-    ['group.streams.rack.aware.assignment.tags', 'list', []],
-    ['group.streams.session.timeout.ms', 'int', 45_000],
+  ...group('Gregor cannot load Java classes. It keeps topology descriptions without a plug-in.', [
     ['group.streams.topology.description.plugin.class', 'class', undefined]
   ]),
   ...group('Gregor cannot load Java classes.', [

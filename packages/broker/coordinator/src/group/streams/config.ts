@@ -1,0 +1,21 @@
+import { resolveStreamsGroupConfig, type StreamsGroupConfig } from '@gregor/config'
+import type { KeyValue } from '@gregor/protocol/messages/streams-group-heartbeat'
+import type { GroupContext } from '../context.ts'
+
+export const ASSIGNOR_NAME = 'sticky'
+
+export const streamsConfigOf = ({ cluster, settings }: GroupContext, groupId: string): StreamsGroupConfig =>
+  resolveStreamsGroupConfig(cluster.overrides(groupId), cluster.liveSettings?.() ?? settings)
+
+/** The configs whose change requires a new target assignment, under the names that Kafka stores. */
+export function assignmentConfigsOf(config: StreamsGroupConfig): KeyValue[] {
+  const tags = config['streams.rack.aware.assignment.tags']
+  return [
+    { key: 'num.standby.replicas', value: String(config['streams.num.standby.replicas']) },
+    ...(tags.length === 0 ? [] : [{ key: 'rack.aware.assignment.tags', value: tags.join() }])
+  ]
+}
+
+export const samePairs = (left: readonly KeyValue[], right: readonly KeyValue[]): boolean =>
+  left.length === right.length &&
+  left.every(({ key, value }, index) => key === right[index]!.key && value === right[index]!.value)

@@ -1,0 +1,41 @@
+// Earlier versions of Gregor skip the records of streams groups. A log that comes from Kafka may therefore hold a
+// streams group and, without tombstones in between, a later group of another kind with the same id. The later one wins.
+import { groupTombstones } from '../consumer/member-records.ts'
+import type { GroupContext } from '../context.ts'
+import type { GroupRecord } from '../records.ts'
+import type { GroupsState } from '../state.ts'
+import { appendTombstones } from '../tombstones.ts'
+import { streamsGroupTombstones } from './streams-group.ts'
+
+export type GroupLevelRecord = Exclude<GroupRecord, { readonly type: 'offset' }>
+
+export const leftoverKey = (record: GroupLevelRecord): string =>
+  JSON.stringify([
+    record.type,
+    record.group,
+    'member' in record ? record.member : 'regex' in record ? record.regex : ''
+  ])
+
+/** Returns the tombstones for a group of another kind that has the id of the group that `record` writes. */
+export function displacedBy(state: GroupsState, { type, group, value }: GroupLevelRecord): readonly GroupLevelRecord[] {
+  if (value === null) return []
+  if (type === 'group' || type === 'consumer-group' || type === 'share-group') {
+    const streamsGroup = state.streamsGroups.get(group)
+    return streamsGroup === undefined ? [] : streamsGroupTombstones(streamsGroup)
+  }
+  if (type !== 'streams-group') return []
+  const consumerGroup = state.consumerGroups.get(group)
+  if (consumerGroup !== undefined) return groupTombstones(consumerGroup)
+  return state.groupMetadata.has(group) ? [{ type: 'group', group, value: null }] : []
+}
+
+/** Writes the tombstones that are missing from the log. If the log rejects them, the next sweep tries again. */
+export function deleteLeftovers(context: GroupContext): void {
+  const tombstones = Array.from(context.state.leftovers.entries(), ([, tombstone]) => tombstone)
+  for (const groupId of new Set(tombstones.map(({ group }) => group)))
+    appendTombstones(
+      context,
+      groupId,
+      tombstones.filter(({ group }) => group === groupId)
+    )
+}

@@ -1,0 +1,71 @@
+import { intersect, partitionsIn, subtract, union } from '../consumer/assignment.ts'
+import type { Heartbeat } from './admit.ts'
+import { NO_TASKS, sameTasks, type Tasks, type TaskSet } from './assignors/tasks.ts'
+import { type StreamsAssignment, taskKey, TaskState } from './records.ts'
+import { hasReachedTarget, NO_ASSIGNMENT_YET } from './streams-group.ts'
+import type { MemberTarget } from './target.ts'
+import { byRole, hasTasks, overlap } from './task-sets.ts'
+
+/**
+ * Moves a member one step towards its target. First the member revokes the tasks that are not in the target. Then it
+ * gets the new epoch and the tasks that are free. Returns the stored assignment if nothing changes.
+ */
+export function reconcileTasks(heartbeat: Heartbeat, target: MemberTarget): StreamsAssignment {
+  const { group, memberId, isJoin, owned } = heartbeat
+  // A joining member holds nothing, whatever it was assigned before.
+  const current = isJoin ? NO_ASSIGNMENT_YET : group.currentOf(memberId)
+  if (hasReachedTarget(current, target.epoch)) return current
+  // If a member does not list its tasks, assume that it still holds them.
+  const holdsAny = (tasks: Tasks): boolean => hasTasks(tasks) && (owned === null || overlap(owned, tasks))
+  if (current.state === TaskState.unrevoked && holdsAny(current.pendingRevocation)) return current
+  const kept = byRole(intersect, current.assigned, target.tasks)
+  const pendingRevocation = byRole(subtract, current.assigned, kept)
+  if (holdsAny(pendingRevocation)) {
+    const activeSince = epochsOf(current.assigned.active, current, target.epoch)
+    return { ...current, state: TaskState.unrevoked, assigned: kept, pendingRevocation, activeSince }
+  }
+  const assigned = byRole(union, kept, freeTasks(heartbeat, byRole(subtract, target.tasks, kept)))
+  const state = sameTasks(assigned, target.tasks) ? TaskState.stable : TaskState.unreleased
+  const isSameEpoch = current.memberEpoch === target.epoch
+  if (isSameEpoch && state === current.state && sameTasks(assigned, current.assigned)) return current
+  return {
+    memberEpoch: target.epoch,
+    previousMemberEpoch: isSameEpoch ? current.previousMemberEpoch : current.memberEpoch,
+    state,
+    assigned,
+    pendingRevocation: NO_TASKS,
+    activeSince: epochsOf(assigned.active, current, target.epoch)
+  }
+}
+
+/** A task that the member keeps also keeps the epoch in which it was assigned. */
+function epochsOf(active: TaskSet, current: StreamsAssignment, epoch: number): ReadonlyMap<string, number> {
+  const epochs = new Map<string, number>()
+  for (const task of partitionsIn(active)) epochs.set(taskKey(...task), epoch)
+  for (const task of partitionsIn(intersect(active, current.assigned.active)))
+    epochs.set(taskKey(...task), current.activeSince.get(taskKey(...task))!)
+  return epochs
+}
+
+/**
+ * The threads of a process share one state directory, so no task is free while another thread of the same process holds
+ * it in any role. In addition, an active task is not free while any member runs it.
+ */
+function freeTasks({ group, formerId, member }: Heartbeat, wanted: Tasks): Tasks {
+  if (!hasTasks(wanted)) return wanted
+  let free = wanted
+  for (const [id, { processId }] of group.members.entries()) {
+    if (id === formerId) continue
+    const { assigned, pendingRevocation } = group.currentOf(id)
+    for (const { active, standby, warmup } of [assigned, pendingRevocation]) {
+      if (processId !== member.processId) free = { ...free, active: without(free.active, active) }
+      else
+        for (const held of [active, standby, warmup])
+          free = byRole(without, free, { active: held, standby: held, warmup: held })
+    }
+  }
+  return free
+}
+
+const without = (left: TaskSet, right: TaskSet): TaskSet =>
+  left.size === 0 || right.size === 0 ? left : subtract(left, right)

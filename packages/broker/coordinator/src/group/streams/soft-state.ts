@@ -1,0 +1,60 @@
+import type { EndpointToPartitions } from '@gregor/protocol/messages/streams-group-heartbeat'
+import type { TopologyDescription } from '@gregor/protocol/messages/streams-group-topology-description-update'
+import { MemberSessions } from '../member-sessions.ts'
+import type { TaskOffsets } from './assignors/tasks.ts'
+import type { StreamsTimer } from './inputs.ts'
+import type { SizedTopology } from './topology/sizing.ts'
+import type { Topology } from './topology/topology.ts'
+
+/** What a member has told this coordinator about the state on its disk. */
+export interface MemberReport {
+  /** The version of the member's heartbeats. */
+  readonly version: number
+  readonly taskOffsets: TaskOffsets
+  readonly taskEndOffsets: TaskOffsets
+}
+
+/** The result of checking a topology against the cluster's topics. */
+export interface CheckedTopology extends SizedTopology {
+  readonly topology: Topology
+  /** The number of topic changes that the check reflects. */
+  readonly topicChanges: number
+  readonly metadataHash: number
+}
+
+export interface Endpoints {
+  readonly epoch: number
+  readonly partitions: readonly EndpointToPartitions[]
+}
+
+/** The soft state of a streams group, which may be lost in a failover. */
+export interface StreamsSoftState {
+  readonly sessions: MemberSessions<StreamsTimer>
+  /** The rebalance timers of members that have to revoke tasks. */
+  readonly rebalances: Map<string, number>
+  readonly reports: Map<string, MemberReport>
+  checked: CheckedTopology | undefined
+  /** Undefined if the group has changed since the endpoints were last computed. */
+  endpoints: Endpoints | undefined
+  /** The end of the initial rebalance delay, on the monotonic clock. */
+  delayedUntilMs: number
+  /** The member that asked the application to shut down. */
+  shutdownBy: string | undefined
+  description: TopologyDescription | 'too large' | undefined
+  /** The time from which a member may be asked for the description, on the monotonic clock. */
+  askForDescriptionAtMs: number
+}
+
+export function createStreamsSoftState(groupId: string): StreamsSoftState {
+  return {
+    sessions: new MemberSessions((memberId) => ({ type: 'streams-session-timer', groupId, memberId })),
+    rebalances: new Map(),
+    reports: new Map(),
+    checked: undefined,
+    endpoints: undefined,
+    delayedUntilMs: -Infinity,
+    shutdownBy: undefined,
+    description: undefined,
+    askForDescriptionAtMs: -Infinity
+  }
+}

@@ -1,0 +1,112 @@
+import { intersect } from '../consumer/assignment.ts'
+import type { GroupContext } from '../context.ts'
+import type { Heartbeat } from './admit.ts'
+import { assignSticky } from './assignors/sticky.ts'
+import { NO_TASKS, sameTasks, type Tasks } from './assignors/tasks.ts'
+import { ASSIGNOR_NAME, assignmentConfigsOf, samePairs } from './config.ts'
+import { samePlacement, sameStreamsMember } from './members.ts'
+import { NOT_VALIDATED } from './records.ts'
+import { nextEpochRecord } from './streams-group.ts'
+import { inAnyRole } from './task-sets.ts'
+
+/** The tasks that a member is to hold in an assignment epoch. */
+export interface MemberTarget {
+  readonly epoch: number
+  readonly tasks: Tasks
+  /** Set if a newer assignment has been postponed. */
+  readonly delay?: { readonly remainingMs: number; readonly config: string }
+}
+
+/** Bumps the group epoch and computes a new target assignment if necessary. Returns this member's target. */
+export function updateTarget(context: GroupContext, heartbeat: Heartbeat): MemberTarget {
+  const { group, formerId } = heartbeat
+  const epoch = updateEpoch(heartbeat)
+  const stored = { epoch: group.header.assignmentEpoch, tasks: group.target.get(formerId) ?? NO_TASKS }
+  if (epoch <= stored.epoch) return stored
+  const delay = delayOf(context, heartbeat)
+  return delay === undefined ? { epoch, tasks: assign(context, heartbeat, epoch) } : { ...stored, delay }
+}
+
+/** Returns the group epoch, after bumping it if any input of the assignor has changed. */
+function updateEpoch(heartbeat: Heartbeat): number {
+  const { group, checked, config, records } = heartbeat
+  const { header } = group
+  const { metadataHash, problem, topology } = checked
+  const validatedTopologyEpoch = problem === undefined ? topology.epoch : NOT_VALIDATED
+  const lastAssignmentConfigs = assignmentConfigsOf(config)
+  const hasChanged =
+    memberNeedsAssignment(heartbeat) ||
+    metadataHash !== header.metadataHash ||
+    validatedTopologyEpoch !== header.validatedTopologyEpoch ||
+    !samePairs(lastAssignmentConfigs, header.lastAssignmentConfigs ?? [])
+  if (!hasChanged) return header.epoch
+  records.push(nextEpochRecord(group, { metadataHash, validatedTopologyEpoch, lastAssignmentConfigs }))
+  return header.epoch + 1
+}
+
+/**
+ * A static member that returns keeps its tasks without a rebalance, even if it has a new address, or a new process id
+ * because its state directory is gone. The exception is a process that would then hold a task twice.
+ */
+function memberNeedsAssignment({ group, memberId, formerId, member }: Heartbeat): boolean {
+  const stored = group.members.get(formerId)
+  if (stored === undefined) return true
+  if (formerId === memberId) return !sameStreamsMember(stored, member)
+  if (!samePlacement(stored, member)) return true
+  const targetOf = (id: string) => inAnyRole(group.target.get(id) ?? NO_TASKS)
+  return [...group.members.entries()].some(
+    ([id, { processId }]) =>
+      id !== formerId && processId === member.processId && intersect(targetOf(id), targetOf(formerId)).size > 0
+  )
+}
+
+function delayOf(context: GroupContext, { group, config }: Heartbeat): MemberTarget['delay'] {
+  const { monotonicMs, wallMs } = context.now
+  const initialMs = context.streamsSoftStateOf(group.groupId).delayedUntilMs - monotonicMs
+  if (initialMs > 0) return { remainingMs: initialMs, config: 'streams.initial.rebalance.delay.ms' }
+  const { assignmentTimestamp } = group.header
+  const remainingMs = assignmentTimestamp + config['streams.assignment.interval.ms'] - wallMs
+  // A timestamp in the future comes from a clock that was ahead of this one.
+  const isRecent = assignmentTimestamp > 0 && assignmentTimestamp <= wallMs && remainingMs > 0
+  return isRecent ? { remainingMs, config: 'streams.assignment.interval.ms' } : undefined
+}
+
+/** Computes the target of every member, and returns this member's. A group that is not ready assigns no tasks. */
+function assign(context: GroupContext, heartbeat: Heartbeat, epoch: number): Tasks {
+  const { group, memberId, formerId, member, checked, config, records } = heartbeat
+  const { groupId } = group
+  const { reports } = context.streamsSoftStateOf(groupId)
+  const all = new Map(group.members.entries())
+  all.delete(formerId)
+  all.set(memberId, member)
+  const members = Array.from(all, ([id, { processId, clientTags }]) => ({
+    memberId: id,
+    processId,
+    tags: clientTags,
+    previous: group.target.get(id === memberId ? formerId : id) ?? NO_TASKS,
+    offsets: reports.get(id)?.taskOffsets ?? []
+  }))
+  const subtopologies = checked.problem === undefined ? checked.subtopologies : undefined
+  const standbyReplicas = config['streams.num.standby.replicas']
+  const rackAwareTags = config['streams.rack.aware.assignment.tags']
+  const result = subtopologies && assignSticky({ members, subtopologies, standbyReplicas, rackAwareTags })
+  const tasksOf = (id: string): Tasks => result?.assignments.get(id) ?? NO_TASKS
+  for (const { memberId: id, previous } of members) {
+    if (!sameTasks(previous, tasksOf(id)))
+      records.push({ type: 'streams-target', group: groupId, member: id, value: tasksOf(id) })
+  }
+  // An assignment without tasks does not start the interval, so the first real one follows as soon as possible.
+  const assignmentTimestamp = result === undefined ? 0 : context.now.wallMs
+  records.push({ type: 'streams-target-epoch', group: groupId, value: { assignmentEpoch: epoch, assignmentTimestamp } })
+  if (result === undefined) return NO_TASKS
+  context.emit({
+    type: 'streams-target-assigned',
+    group: groupId,
+    epoch,
+    memberCount: all.size,
+    assignor: ASSIGNOR_NAME
+  })
+  if (result.missingStandbys > 0)
+    context.emit({ type: 'standbys-missing', group: groupId, count: result.missingStandbys })
+  return tasksOf(memberId)
+}

@@ -1,0 +1,50 @@
+import type { Clock } from '@gregor/base'
+import type { StreamsHeartbeatResult } from '@gregor/coordinator'
+import { createTopicsFor, type TopicCreationPorts } from '../metadata/topic-creator.ts'
+import type { RequestContext } from '../requests/request-context.ts'
+
+type Missing = NonNullable<StreamsHeartbeatResult['missing']>
+type Ports = TopicCreationPorts & { readonly clock: Clock }
+
+/** Creates the internal topics of streams groups, in the name of the member whose heartbeat found them missing. */
+export class StreamsTopics {
+  readonly #ports: Ports
+  readonly #inFlight = new Map<string, Promise<void>>()
+  /** The reason for each recent failure. A topic is not tried again before `retryAtMs`. */
+  readonly #failures = new Map<string, { readonly message: string; readonly retryAtMs: number }>()
+
+  constructor(ports: Ports) {
+    this.#ports = ports
+  }
+
+  /** Starts to create the topics. Resolves when none of them is being created any more. */
+  async create({ topics, retryMs }: Missing, context: RequestContext, groupId: string): Promise<void> {
+    const nowMs = this.#ports.clock.monotonicMs()
+    for (const [name, { retryAtMs }] of this.#failures) if (retryAtMs <= nowMs) this.#failures.delete(name)
+    const due = topics.filter(
+      ({ name }) => !this.#inFlight.has(name) && !this.#failures.has(name) && context.whyNotCreate?.(name) === undefined
+    )
+    if (due.length > 0) {
+      const request = {
+        topics: due.map((topic) => ({ ...topic, assignments: [] })),
+        details: `for streams group ${groupId}`
+      }
+      const creation = createTopicsFor(this.#ports, context, request).then((failures) => {
+        const retryAtMs = this.#ports.clock.monotonicMs() + retryMs
+        for (const { name } of due) this.#inFlight.delete(name)
+        for (const [name, { errorMessage }] of failures) this.#failures.set(name, { message: errorMessage, retryAtMs })
+      })
+      for (const { name } of due) this.#inFlight.set(name, creation)
+    }
+    await Promise.all(topics.flatMap(({ name }) => this.#inFlight.get(name) ?? []))
+  }
+
+  /** Explains why the first topic that has a problem was not created. Returns undefined if no problem is known. */
+  problemOf({ topics }: Missing, context: RequestContext): string | undefined {
+    for (const { name } of topics) {
+      const reason = context.whyNotCreate?.(name) ?? this.#failures.get(name)?.message
+      if (reason !== undefined) return `Topic ${name} could not be created: ${reason}`
+    }
+    return undefined
+  }
+}

@@ -1,0 +1,25 @@
+import { StreamsGroupDescribeApi } from '@gregor/protocol/messages/streams-group-describe'
+import { undescribedGroup, withGroupOperations } from '../groups/described-groups.ts'
+import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
+
+/**
+ * StreamsGroupDescribe: v0-1
+ *
+ * Behavior:
+ * - Returns the topology, epochs, members and tasks of streams groups (KIP-1071) that this broker coordinates. Unknown
+ *   groups and groups of other types get GROUP_ID_NOT_FOUND.
+ *
+ * Version notes:
+ * - v1: the topology description (KIP-1331) and the name of the assignor (KIP-1357)
+ */
+export const streamsGroupDescribeHandler = serve(StreamsGroupDescribeApi, ({ groups }: PortsOf<'groups'>) => ({
+  handle: async ({ groupIds, includeAuthorizedOperations, includeTopologyDescription }) => {
+    const described = await Promise.all(
+      groupIds.map((groupId) => groups.streamsGroups.describe(groupId, includeTopologyDescription))
+    )
+    return { groups: includeAuthorizedOperations ? described.map(withGroupOperations) : described }
+  },
+  failed: (failure, { groupIds }) => ({ groups: groupIds.map((groupId) => undescribedGroup(groupId, failure)) }),
+  errorCodes: (response) => response.groups.map(({ errorCode }) => errorCode)
+}))

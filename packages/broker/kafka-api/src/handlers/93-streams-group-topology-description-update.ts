@@ -1,0 +1,18 @@
+import { StreamsGroupTopologyDescriptionUpdateApi } from '@gregor/protocol/messages/streams-group-topology-description-update'
+import { serve } from '../requests/api-registry.ts'
+import type { PortsOf } from '../requests/handler-ports.ts'
+
+/**
+ * StreamsGroupTopologyDescriptionUpdate: v0
+ *
+ * Behavior:
+ * - A member of a streams group sends the description of its processors when a heartbeat asks for it (KIP-1331).
+ * - The coordinator keeps up to 1 MiB per group in memory, without a plug-in. A new coordinator asks again.
+ */
+export const topologyDescriptionHandler = serve(
+  StreamsGroupTopologyDescriptionUpdateApi,
+  ({ groups }: PortsOf<'groups'>) => ({
+    handle: (request) => groups.streamsGroups.updateDescription(request),
+    failed: (failure) => failure
+  })
+)
