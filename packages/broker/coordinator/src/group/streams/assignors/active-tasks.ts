@@ -19,7 +19,10 @@ export function placeActiveTasks({ tasks, threads, processes }: Model): void {
 
   // In partition order, a member above its quota gives up tasks of every subtopology, not all tasks of the last one.
   let open = tasks.toSorted((left, right) => left.partition - right.partition)
+  // A task that is warming up has already been promised to that member.
+  open = place(open, (task) => task.formerWarmup)
   open = place(open, (task) => task.formerOwner)
+  open = place(open, (task) => task.runner)
   open = place(open, (task) => leastLoaded(task.formerStandbys))
   open = place(open, (task) => leastLoaded(withRecentState(task).map(siblingOf)))
   open = place(open, (task) => leastLoaded(task.reports.map(({ thread }) => siblingOf(thread))))
@@ -35,10 +38,10 @@ export function placeActiveTasks({ tasks, threads, processes }: Model): void {
 }
 
 /** The threads whose process has up-to-date state of a task on its disk, or else the most recent state. */
-function withRecentState({ stateful, formerOwner, formerStandbys, reports }: Task): Thread[] {
+function withRecentState({ stateful, formerOwner, formerWarmup, formerStandbys, reports }: Task): Thread[] {
   if (!stateful) return []
   const newest = reports.filter(({ offset }) => offset === reports[0]!.offset).map(({ thread }) => thread)
-  return newest.concat(formerStandbys, formerOwner ?? [])
+  return newest.concat(formerStandbys, formerOwner ?? [], formerWarmup ?? [])
 }
 
 const siblingOf = (thread: Thread): Thread => leastLoadedThread(thread.process)

@@ -1,6 +1,6 @@
 import { compareText } from '../../consumer/assignors/assignor.ts'
 import type { SizedSubtopology } from '../topology/sizing.ts'
-import type { TaskOffsets, Tasks, TaskSet } from './tasks.ts'
+import { isKnownOffset, type TaskOffsets, type Tasks, type TaskSet } from './tasks.ts'
 
 export interface StickyMember {
   readonly memberId: string
@@ -8,9 +8,11 @@ export interface StickyMember {
   readonly tags: readonly { readonly key: string; readonly value: string }[]
   /** The member's part of the previous target assignment. */
   readonly previous: Tasks
-  /** The active tasks that the member runs. They differ from `previous` while a task is warming up elsewhere. */
+  /** The active tasks that the member runs now. They differ from `previous` until the member has reconciled. */
   readonly running?: TaskSet
   readonly offsets: TaskOffsets
+  /** Undefined for a member with version 0 of the heartbeat, which cannot report its lag and gets no warm-ups. */
+  readonly endOffsets?: TaskOffsets | undefined
 }
 
 export interface StickyInput {
@@ -19,6 +21,14 @@ export interface StickyInput {
   readonly standbyReplicas: number
   /** The keys of the client tags to spread the copies of a task over, the most important first. */
   readonly rackAwareTags: readonly string[]
+  /** Without these settings, tasks move at once. */
+  readonly warmups?: WarmupSettings
+}
+
+export interface WarmupSettings {
+  /** The maximum number of warm-up tasks in the group. */
+  readonly replicas: number
+  readonly acceptableLag: number
 }
 
 /** An instance of the application. Its threads share a state directory. */
@@ -42,12 +52,15 @@ export interface Task {
   readonly subtopologyId: string
   readonly partition: number
   readonly stateful: boolean
+  runner: Thread | undefined
   formerOwner: Thread | undefined
+  formerWarmup: Thread | undefined
   readonly formerStandbys: Thread[]
-  /** The threads that report state of this task on their disk, the most recent state first. */
+  /** One thread of each process that has state of this task on its disk, the most recent state first. */
   readonly reports: { readonly thread: Thread; readonly offset: number }[]
   /** The result: the thread of the active task, followed by the threads of its standbys. */
-  readonly copies: Thread[]
+  copies: Thread[]
+  warmup: Thread | undefined
 }
 
 /** The assignor's working state. Nothing in it depends on the order of the input. */
@@ -69,10 +82,13 @@ export function buildModel({ members, subtopologies, rackAwareTags }: StickyInpu
         subtopologyId,
         partition,
         stateful,
+        runner: undefined,
         formerOwner: undefined,
+        formerWarmup: undefined,
         formerStandbys: [],
         reports: [],
-        copies: []
+        copies: [],
+        warmup: undefined
       })
     }
     tasksById.set(subtopologyId, tasks.slice(first))
@@ -92,11 +108,12 @@ export function buildModel({ members, subtopologies, rackAwareTags }: StickyInpu
     addHistory(thread, tasksById)
     return thread
   })
+  for (const process of processes.values()) addReports(process, tasksById)
   return { processes: [...processes.values()], threads, tasks }
 }
 
 function addHistory(thread: Thread, tasksById: ReadonlyMap<string, readonly Task[]>): void {
-  const { previous, running, offsets } = thread.member
+  const { previous, running } = thread.member
   const each = (set: TaskSet, visit: (task: Task) => void): void =>
     set.forEach((partitions, subtopologyId) => {
       const tasks = tasksById.get(subtopologyId) ?? []
@@ -107,11 +124,16 @@ function addHistory(thread: Thread, tasksById: ReadonlyMap<string, readonly Task
     })
   each(previous.active, (task) => (task.formerOwner ??= thread))
   each(previous.standby, (task) => task.formerStandbys.push(thread))
-  each(previous.warmup, (task) => task.formerStandbys.push(thread))
-  if (running !== undefined) each(running, (task) => addReport(task, thread, Infinity))
-  offsets.forEach(({ subtopologyId, partition, offset }) => {
+  each(previous.warmup, (task) => (task.formerWarmup ??= thread))
+  if (running !== undefined) each(running, (task) => (task.runner ??= thread))
+}
+
+/** Every thread reports the whole state directory of its process, so the longest report stands for all of them. */
+function addReports({ threads }: Process, tasksById: ReadonlyMap<string, readonly Task[]>): void {
+  const thread = threads.reduce((most, next) => (next.member.offsets.length > most.member.offsets.length ? next : most))
+  thread.member.offsets.forEach(({ subtopologyId, partition, offset }) => {
     const task = tasksById.get(subtopologyId)?.[partition]
-    if (task !== undefined && offset >= 0) addReport(task, thread, offset)
+    if (task !== undefined && isKnownOffset(offset)) addReport(task, thread, offset)
   })
 }
 

@@ -1,5 +1,5 @@
 import { LoadOrder } from './load-order.ts'
-import { addLoad, type Model, type Process, type Task, type Thread } from './model.ts'
+import { addLoad, leastLoadedThread, type Model, type Process, type Task, type Thread } from './model.ts'
 
 /**
  * Gives every stateful task `replicas` standbys, each in a process of its own. Standbys start where their state already
@@ -21,7 +21,7 @@ export function placeStandbyTasks({ tasks, processes }: Model, replicas: number)
   }
 }
 
-function keepStandbys({ copies, formerOwner, formerStandbys, reports }: Task, replicas: number): void {
+function keepStandbys({ copies, formerOwner, formerWarmup, formerStandbys, reports }: Task, replicas: number): void {
   const keep = (thread: Thread): void => {
     if (copies.length > replicas || holds(thread.process, copies, -1)) return
     copies.push(thread)
@@ -29,7 +29,8 @@ function keepStandbys({ copies, formerOwner, formerStandbys, reports }: Task, re
   }
   if (formerOwner !== undefined) keep(formerOwner)
   formerStandbys.forEach(keep)
-  if (copies.length <= replicas) reports.forEach(({ thread }) => keep(thread))
+  if (formerWarmup !== undefined) keep(formerWarmup)
+  if (copies.length <= replicas) reports.forEach(({ thread }) => keep(leastLoadedThread(thread.process)))
 }
 
 /** Whether a process has one of the copies, apart from the copy at `ignored`. */

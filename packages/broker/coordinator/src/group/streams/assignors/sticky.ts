@@ -1,8 +1,8 @@
-import { NO_PARTITIONS } from '../../consumer/assignment.ts'
 import { placeActiveTasks } from './active-tasks.ts'
-import { buildModel, type Model, type StickyInput, type Thread } from './model.ts'
+import { buildModel, type Model, type StickyInput, type Task } from './model.ts'
 import { placeStandbyTasks } from './standby-tasks.ts'
 import type { Tasks } from './tasks.ts'
+import { delayColdMoves } from './warmups.ts'
 
 interface StickyResult {
   readonly assignments: ReadonlyMap<string, Tasks>
@@ -20,28 +20,32 @@ export function assignSticky(input: StickyInput): StickyResult {
   placeActiveTasks(model)
   const replicas = Math.min(input.standbyReplicas, model.processes.length - 1)
   if (replicas > 0) placeStandbyTasks(model, replicas)
+  if (input.warmups !== undefined) delayColdMoves(model, input.warmups)
   let statefulTasks = 0
   for (const { stateful, taskCount } of input.subtopologies.values()) if (stateful) statefulTasks += taskCount
   return { assignments: assignmentsOf(model), missingStandbys: statefulTasks * (input.standbyReplicas - replicas) }
 }
 
+type Lists = Map<string, number[]>
+
 function assignmentsOf({ threads, tasks }: Model): Map<string, Tasks> {
-  type Lists = Map<string, number[]>
-  const byThread = new Map<Thread, { active: Lists; standby: Lists }>()
-  const assignments = new Map<string, Tasks>()
-  for (const thread of threads) {
-    const lists = { active: new Map(), standby: new Map(), warmup: NO_PARTITIONS }
-    byThread.set(thread, lists)
-    assignments.set(thread.member.memberId, lists)
+  const assignments = new Map<string, Record<keyof Tasks, Lists>>()
+  for (const { member } of threads) {
+    assignments.set(member.memberId, { active: new Map(), standby: new Map(), warmup: new Map() })
   }
-  tasks.forEach(({ subtopologyId, partition, copies }) => {
+  tasks.forEach((task) => {
+    const { copies, warmup } = task
     for (let index = 0; index < copies.length; index++) {
-      const lists = byThread.get(copies[index]!)!
-      const role = index === 0 ? lists.active : lists.standby
-      const partitions = role.get(subtopologyId)
-      if (partitions === undefined) role.set(subtopologyId, [partition])
-      else partitions.push(partition)
+      const lists = assignments.get(copies[index]!.member.memberId)!
+      append(index === 0 ? lists.active : lists.standby, task)
     }
+    if (warmup !== undefined) append(assignments.get(warmup.member.memberId)!.warmup, task)
   })
   return assignments
+}
+
+function append(lists: Lists, { subtopologyId, partition }: Task): void {
+  const partitions = lists.get(subtopologyId)
+  if (partitions === undefined) lists.set(subtopologyId, [partition])
+  else partitions.push(partition)
 }

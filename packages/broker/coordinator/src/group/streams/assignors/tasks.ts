@@ -25,3 +25,6 @@ export const sameTasks = (left: Tasks, right: Tasks): boolean =>
   sameAssignment(left.active, right.active) &&
   sameAssignment(left.standby, right.standby) &&
   sameAssignment(left.warmup, right.warmup)
+
+/** Clients send a negative number or the largest int64 if they do not know an offset. */
+export const isKnownOffset = (offset: number): boolean => offset >= 0 && offset <= Number.MAX_SAFE_INTEGER

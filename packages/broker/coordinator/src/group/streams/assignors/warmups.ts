@@ -1,0 +1,61 @@
+import type { Model, StickyMember, Task, Thread, WarmupSettings } from './model.ts'
+import { isKnownOffset, type TaskOffsets, type TaskSet } from './tasks.ts'
+
+type Reports = Pick<StickyMember, 'offsets' | 'endOffsets'>
+
+/**
+ * Leaves a running stateful task where it is if its new owner would first have to restore the state. As far as the
+ * limit allows, the new owner gets a warm-up task. The other tasks wait for their turn.
+ */
+export function delayColdMoves({ tasks }: Model, { replicas, acceptableLag }: WarmupSettings): void {
+  if (replicas === 0) return
+  const cold = tasks.filter((task) => isColdMove(task, acceptableLag))
+  const isWarming = ({ formerWarmup, copies }: Task): boolean => formerWarmup?.process === copies[0]!.process
+  // Warm-ups in progress go first, so that their work is not thrown away.
+  const queue = cold.filter(isWarming).concat(cold.filter((task) => !isWarming(task)))
+  queue.forEach((task, position) => {
+    if (position < replicas) task.warmup = task.copies[0]
+    task.copies = copiesWhileWaiting(task)
+  })
+}
+
+/** Whether one of a member's warm-up tasks can be handed over, which takes a new target assignment. */
+export function isHandoverDue(warmup: TaskSet, reports: Reports, acceptableLag: number): boolean {
+  for (const [subtopologyId, partitions] of warmup) {
+    if (reports.endOffsets === undefined) return true
+    if (partitions.some((partition) => lagOf(reports, subtopologyId, partition) <= acceptableLag)) return true
+  }
+  return false
+}
+
+function isColdMove(task: Task, acceptableLag: number): boolean {
+  const { runner, formerOwner, formerWarmup, subtopologyId, partition } = task
+  const owner = task.copies[0]!
+  // A process cannot hold a task twice, so a move inside a process cannot be warmed up.
+  if (!task.stateful || runner === undefined || runner.process === owner.process) return false
+  // If the previous target had the same owner, the handover is already in progress.
+  if (owner === formerOwner || owner.member.endOffsets === undefined) return false
+  const isCaughtUp = ({ process, member }: Thread): boolean =>
+    process === owner.process && lagOf(member, subtopologyId, partition) <= acceptableLag
+  return !task.formerStandbys.some(isCaughtUp) && !(formerWarmup !== undefined && isCaughtUp(formerWarmup))
+}
+
+/** A task that waits also keeps its standbys, since the standby that its runner was meant to get cannot exist yet. */
+function copiesWhileWaiting({ runner, warmup, formerStandbys, copies }: Task): Thread[] {
+  const kept = [runner!]
+  for (const thread of formerStandbys.concat(copies.slice(1))) {
+    const isTaken = thread.process === warmup?.process || kept.some(({ process }) => process === thread.process)
+    if (!isTaken && kept.length < copies.length) kept.push(thread)
+  }
+  return kept
+}
+
+/** Returns Infinity if the member has not reported both offsets of the task. */
+function lagOf({ offsets, endOffsets = [] }: Reports, subtopologyId: string, partition: number): number {
+  const offsetIn = (list: TaskOffsets): number =>
+    list.find((entry) => entry.partition === partition && entry.subtopologyId === subtopologyId)?.offset ?? -1
+  const endOffset = offsetIn(endOffsets)
+  if (!isKnownOffset(endOffset)) return Infinity
+  const offset = offsetIn(offsets)
+  return isKnownOffset(offset) ? endOffset - offset : Infinity
+}
