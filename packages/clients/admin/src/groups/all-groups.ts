@@ -5,7 +5,7 @@ import * as s from '../schema.ts'
 export const listedGroupFields = {
   id: s.string(),
   state: s.string("Kafka's name for the state, such as Stable or Empty."),
-  type: s.string('classic, consumer or share.'),
+  type: s.string('classic, consumer, share or streams.'),
   protocolType: s.string(),
   coordinator: s.integer('The broker that coordinates the group.')
 }

@@ -1,4 +1,5 @@
 import { type Connection, partitionText } from '@gregor/client'
+import { finding, remark } from '../health/finding.ts'
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
@@ -10,6 +11,8 @@ import { withLagSeconds } from './lag-seconds.ts'
 import { consumerLags } from './positions.ts'
 import { shareOffsets } from './share-offsets.ts'
 import { type GroupMember, type GroupState, groupState, groupStateFields } from './state.ts'
+import { streamsWithLag, withTaskLags } from './streams.ts'
+import { streamsFindings } from './streams-findings.ts'
 
 const consumerPartition = s.object({
   ...partitionLagFields,
@@ -20,32 +23,38 @@ type DescribedPartition = s.Infer<typeof consumerPartition>
 
 const sharePartition = s.object({ ...sharePartitionFields, members: s.array(s.string()) })
 
-const groupOf = <const Type extends string, Partition>(types: readonly Type[], partition: s.Schema<Partition>) =>
-  s.object({
-    ...groupStateFields,
-    type: s.oneOf(types),
-    partitions: s.array(partition),
-    totalLag: s.integer('The sum of the known lags.'),
-    isComplete: s.boolean('False if the lag of a partition is unknown, in which case `totalLag` may be too small.'),
-    isUpperBound: s.optional(
-      s.boolean(
-        '`totalLag` includes a partition in which the position of the group is unknown, so it may be too large.'
-      )
-    )
-  })
+const groupFields = <const Type extends string, Partition>(types: readonly Type[], partition: s.Schema<Partition>) => ({
+  ...groupStateFields,
+  type: s.oneOf(types),
+  partitions: s.array(partition),
+  totalLag: s.integer('The sum of the known lags.'),
+  isComplete: s.boolean('False if the lag of a partition is unknown, in which case `totalLag` may be too small.'),
+  isUpperBound: s.optional(
+    s.boolean('`totalLag` includes a partition in which the position of the group is unknown, so it may be too large.')
+  )
+})
 
 export const describeGroup = operation({
   name: 'groups describe',
   summary:
-    'Describes the members, assignments and lag of a group. To see the lag in seconds, the caller also needs Read on the topic.',
+    'Describes the members, assignments and lag of a group, and the tasks of a streams group. To see the lag in seconds, the caller also needs Read on the topic.',
   route: 'GET /groups/{group}',
   permission: { group: 'Describe', topic: 'Describe' },
   input: s.object({ group: s.string('The group id.') }),
-  result: s.union([groupOf(['classic', 'consumer'], consumerPartition), groupOf(['share'], sharePartition)]),
+  result: s.union([
+    s.object({
+      ...groupFields(['classic', 'consumer', 'streams'], consumerPartition),
+      streams: s.optional(streamsWithLag),
+      findings: s.optional(
+        s.array(finding, 'For a streams group: why it is not ready, or that it has no standby tasks.')
+      )
+    }),
+    s.object(groupFields(['share'], sharePartition))
+  ]),
   run: (session, { group }) =>
     withCoordinator(session, group, async (coordinator) => {
       const found = await groupState(coordinator, group)
-      const { subscription: _, ...state } = found
+      const { subscription: _, streams, ...state } = found
       const { type, members } = state
       if (type === 'share') {
         const lags = await describeShareOffsets(session, await shareOffsets(coordinator, group))
@@ -55,7 +64,12 @@ export const describeGroup = operation({
       const [lags = []] = await withLagSeconds(session, [(await lagsOfGroup(session, coordinator, found)).lags])
       const isComplete = subscribed(lags).every(({ lag }) => lag !== null)
       const bound = lags.some(({ isUpperBound }) => isUpperBound) && { isUpperBound: true }
-      return { ...state, type, partitions: withMembers(lags, members), totalLag: totalLag(lags), isComplete, ...bound }
+      const ofStreams = streams && {
+        streams: withTaskLags(streams, lags),
+        findings: streamsFindings(found).map(({ title, detail, todo }) => remark(`${title}: ${detail}`, todo))
+      }
+      const partitions = withMembers(lags, members)
+      return { ...state, type, partitions, totalLag: totalLag(lags), isComplete, ...bound, ...ofStreams }
     })
 })
 

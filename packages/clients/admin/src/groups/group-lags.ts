@@ -8,7 +8,7 @@ import { logEnds } from './log-ends.ts'
 import { mapInSlices } from './map-in-slices.ts'
 import { consumerLags } from './positions.ts'
 import { offsetsOfShareGroups } from './share-offsets.ts'
-import { classicSubscriptions, consumerSubscriptions } from './subscriptions.ts'
+import { classicSubscriptions, consumerSubscriptions, streamsSubscriptions } from './subscriptions.ts'
 
 interface GroupOffsetsLag extends ListedGroup {
   readonly partitions: readonly PartitionLag[]
@@ -20,6 +20,8 @@ interface GroupOffsetsLag extends ListedGroup {
 
 /** A coordinator handles a whole request in one iteration of its event loop, so requests must stay small. */
 const GROUPS_PER_REQUEST = 50
+
+const subscribes = (protocolType: string): boolean => protocolType === 'consumer' || protocolType === 'streams'
 
 /**
  * Returns all groups, along with the lag of each group for which `mayDescribe` is true. `unlisted` explains why the
@@ -34,8 +36,8 @@ export async function groupLags(
   const visible = listed.groups.filter(({ id }) => mayDescribe(id))
   const ofType = (...types: string[]) => visible.filter(({ type }) => types.includes(type))
   const running = (type: string) =>
-    ofType(type).filter(({ state, protocolType }) => state !== 'Empty' && protocolType === 'consumer')
-  const [commits, share, classic, consumer] = await Promise.all([
+    ofType(type).filter(({ state, protocolType }) => state !== 'Empty' && subscribes(protocolType))
+  const [commits, share, classic, consumer, streams] = await Promise.all([
     atCoordinators(
       cluster,
       visible.filter(({ type }) => type !== 'share'),
@@ -43,14 +45,13 @@ export async function groupLags(
     ),
     atCoordinators(cluster, ofType('share'), offsetsOfShareGroups),
     atCoordinators(cluster, running('classic'), classicSubscriptions),
-    atCoordinators(cluster, running('consumer'), consumerSubscriptions)
+    atCoordinators(cluster, running('consumer'), consumerSubscriptions),
+    atCoordinators(cluster, running('streams'), streamsSubscriptions)
   ])
   const consumers = visible.flatMap(({ id, coordinator, protocolType }) => {
     const committed = commits.found.get(id)?.offsets
-    const topics = (classic.found.get(id) ?? consumer.found.get(id))?.topics
-    return committed === undefined
-      ? []
-      : { id, coordinator, committed, topics, subscribes: protocolType === 'consumer' }
+    const topics = (classic.found.get(id) ?? consumer.found.get(id) ?? streams.found.get(id))?.topics
+    return committed === undefined ? [] : { id, coordinator, committed, topics, subscribes: subscribes(protocolType) }
   })
   const { lags } = await consumerLags(session, consumers)
   const byGroup = new Map(consumers.map(({ id }, index) => [id, lags[index]!]))
@@ -65,7 +66,7 @@ export async function groupLags(
     const isLagUnknown = !isRead || counted.some(({ lag }) => lag === null)
     return { ...group, partitions, isComplete: counted.length > 0 && !isLagUnknown, isLagUnknown }
   })
-  const missing = [listed, commits, share, classic, consumer].flatMap((part) => part.missing)
+  const missing = [listed, commits, share, classic, consumer, streams].flatMap((part) => part.missing)
   return { groups, unlisted: listed.missing, missing: [...new Set(missing)] }
 }
 

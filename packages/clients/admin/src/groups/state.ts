@@ -7,6 +7,7 @@ import {
 import { DescribeGroupsApi } from '@gregor/protocol/messages/describe-groups'
 import { ShareGroupDescribeApi, type ShareGroupDescribeResponse } from '@gregor/protocol/messages/share-group-describe'
 import * as s from '../schema.ts'
+import { findStreamsGroup, type Streams } from './streams.ts'
 import { assignmentIn, classicSubscription, consumerSubscription, type Subscription } from './subscriptions.ts'
 
 export const groupMember = s.object({
@@ -22,7 +23,7 @@ export type GroupMember = s.Infer<typeof groupMember>
 export const groupStateFields = {
   id: s.string(),
   state: s.string("Kafka's name for the state, such as Stable or Empty."),
-  type: s.oneOf(['classic', 'consumer', 'share']),
+  type: s.oneOf(['classic', 'consumer', 'share', 'streams']),
   protocol: s.string('The assignor that the group uses.'),
   members: s.array(groupMember)
 }
@@ -30,6 +31,8 @@ export const groupStateFields = {
 export type GroupState = s.ObjectOf<typeof groupStateFields> & {
   /** Not set for share groups. */
   readonly subscription?: Subscription
+  /** Set only for streams groups. */
+  readonly streams?: Streams
 }
 
 export async function groupState(coordinator: Connection, id: string): Promise<GroupState> {
@@ -48,10 +51,11 @@ export async function findAnyGroup(coordinator: Connection, id: string): Promise
   return (await findGroup(coordinator, id)) ?? findShareGroup(coordinator, id)
 }
 
-/** Returns undefined if there is no consumer group with this id. */
+/** Returns undefined if there is no consumer group or streams group with this id. */
 export async function findGroup(coordinator: Connection, id: string): Promise<GroupState | undefined> {
   const served = coordinator.served.has(ConsumerGroupDescribeApi.key)
-  return (await classicGroup(coordinator, id)) ?? (served ? consumerGroup(coordinator, id) : undefined)
+  const group = (await classicGroup(coordinator, id)) ?? (served ? await consumerGroup(coordinator, id) : undefined)
+  return group ?? findStreamsGroup(coordinator, id)
 }
 
 /** Returns undefined if the group does not exist. Before KIP-1043, brokers report such a group as Dead. */

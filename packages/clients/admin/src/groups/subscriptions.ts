@@ -13,6 +13,11 @@ import {
   decodeConsumerProtocolSubscription
 } from '@gregor/protocol/messages/consumer-protocol-subscription'
 import { type DescribedGroup, DescribeGroupsApi } from '@gregor/protocol/messages/describe-groups'
+import {
+  type DescribedGroup as DescribedStreamsGroup,
+  StreamsGroupDescribeApi,
+  type Subtopology
+} from '@gregor/protocol/messages/streams-group-describe'
 
 export interface Subscription {
   /** False if the group only stores the offsets of consumers that assign partitions manually. */
@@ -63,6 +68,17 @@ export function consumerSubscription({ members }: ConsumerGroupDescribeResponse[
   return { subscribes: true, topics: unlessEmpty(topics) }
 }
 
+export const inputTopicsOf = ({ sourceTopics, repartitionSourceTopics }: Subtopology): string[] => [
+  ...sourceTopics,
+  ...repartitionSourceTopics.map(({ name }) => name)
+]
+
+/** An empty group keeps its topology, but its next member may bring a different one. */
+export function streamsSubscription({ members, topology }: DescribedStreamsGroup): Subscription {
+  const topics = members.length === 0 ? [] : (topology?.subtopologies ?? []).flatMap(inputTopicsOf)
+  return { subscribes: true, topics: unlessEmpty(topics) }
+}
+
 /**
  * These errors leave the subscription unknown without being failures. The group was deleted or changed its type after
  * it was listed, or it reads a topic that the caller may not describe.
@@ -83,4 +99,12 @@ export async function consumerSubscriptions(coordinator: Connection, groupIds: r
   const request = { groupIds, includeAuthorizedOperations: false }
   const { groups } = await coordinator.request(ConsumerGroupDescribeApi, request)
   return groups.map((group) => ({ ...outcomeOf(group), ...consumerSubscription(group) }))
+}
+
+export async function streamsSubscriptions(coordinator: Connection, groupIds: readonly string[]) {
+  const { groups } = await coordinator.request(StreamsGroupDescribeApi, {
+    groupIds,
+    includeAuthorizedOperations: false
+  })
+  return groups.map((group) => ({ ...outcomeOf(group), ...streamsSubscription(group) }))
 }

@@ -73,7 +73,7 @@ const subjectsOf = (group: string, partition: GroupFacts['worst']): Observation[
 ]
 
 /** Keeps the first observations, and merges the rest into one. Each observation must have a group as its key. */
-function firstFew(observations: readonly Observation[]): Observation[] {
+export function firstFew(observations: readonly Observation[]): Observation[] {
   const [next, ...others] = observations.slice(NAMED_GROUPS_MAX)
   if (next === undefined || others.length === 0) return [...observations]
   const title = `${next.title}, and the same applies to ${plural(others.length, 'more group')}`

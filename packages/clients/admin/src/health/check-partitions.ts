@@ -89,6 +89,7 @@ export function withoutBrokers(
 
 const stateTopics: Readonly<Record<string, readonly string[]>> = {
   groups: ['__consumer_offsets'],
+  streams: ['__consumer_offsets'],
   queues: ['__consumer_offsets', '__share_group_state'],
   transactions: ['__transaction_state']
 }

@@ -11,7 +11,16 @@ import { isSilent, isUnresponsive, SUSPECT_SILENT_MS } from './absence.ts'
 import type { BrokerFacts, BrokerStatus, Fact, Facts, InternalFacts, TierFacts } from './facts.ts'
 import { sum } from './history.ts'
 import type { Prober } from './prober.ts'
-import { attempt, probeBroker, readJobs, readLinks, readMoves, readPartitions, readQueues } from './read-facts.ts'
+import {
+  attempt,
+  probeBroker,
+  readJobs,
+  readLinks,
+  readMoves,
+  readPartitions,
+  readQueues,
+  readStreams
+} from './read-facts.ts'
 
 export const internalFactsPath = '/console/api/health-facts'
 
@@ -66,11 +75,12 @@ export async function collectFacts(prober: Prober, entry: Address, registered: r
   const readInternal = callAdminPort<InternalFacts>(session, { runsOn: 'any broker', url: internalFactsPath }).catch(
     explain404
   )
-  const [logs, internal, moves, queues, links, jobs, tier] = await Promise.all([
+  const [logs, internal, moves, queues, streams, links, jobs, tier] = await Promise.all([
     readLogs(),
     isMostlyDown ? bounded(readInternal) : attempt(readInternal),
     bounded(readMoves(session)),
     bounded(readQueues(session)),
+    bounded(readStreams(session)),
     bounded(readLinks(session)),
     bounded(readJobs(session)),
     brokers.some(({ probe }) => probe.value?.isTiered) ? tierReports(session, {}).then(tierFacts) : undefined
@@ -86,6 +96,8 @@ export async function collectFacts(prober: Prober, entry: Address, registered: r
     quorum: quorum.failure === undefined ? { value: quorum.value.value } : quorum,
     moves,
     queues,
+    // Without the list of groups, it is unknown whether any are streams groups. The other checks report the failure.
+    streams: streams.value && streams,
     tier,
     links,
     jobs,

@@ -86,6 +86,12 @@ export const conditions = {
   'dead-letters-misconfigured': see('dead-letters-dropped', problem('warning', 'A dead-letter topic is unusable.')),
   'dead-letters-dropped': remarkAlert('warning', 'A broker dropped dead letters in the last 15 minutes.'),
   'queue-stalled': problemAlert('warning', 'A share partition cannot deliver new records.', 0, 1),
+  'streams-not-ready': remark(
+    'warning',
+    'A streams group has members, but its topics do not fit its topology.',
+    0,
+    0.5
+  ),
   'offsets-beyond-end': remark('warning', 'A group has committed an offset beyond the end of the log.'),
   'group-behind': remark('warning', 'A group is at least {} seconds behind and is not catching up.', 60),
   'transaction-hangs': remarkAlert('warning', 'A transaction has been open for {} minutes or is orphaned.', 15),
@@ -130,6 +136,7 @@ export const conditions = {
   'move-idle': remark('info', 'The target broker of a reassignment copied no data during the check.'),
   'broker-drained': remark('info', 'A broker is drained but still registered.'),
   'queue-waits': remark('info', 'A share group is waiting for workers, acknowledgements or a transaction.'),
+  'streams-without-standbys': remark('info', 'A stateful task of a stable streams group has no standby.'),
   'group-missed-records': remark('info', 'Records were deleted before a running group read them.'),
   'not-checked': remark('info', 'The data for a health check could not be collected.')
 }

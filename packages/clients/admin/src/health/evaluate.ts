@@ -15,6 +15,7 @@ import { checkPartitions, checkTopicAccess, missingCoordinators } from './check-
 import { checkQueues } from './check-queues.ts'
 import { checkQuorum } from './check-quorum.ts'
 import { checkSites } from './check-sites.ts'
+import { checkStreams } from './check-streams.ts'
 import { checkTier } from './check-tier.ts'
 import { conditions, runbookOf } from './conditions.ts'
 import type { Facts } from './facts.ts'
@@ -45,6 +46,7 @@ const checks: Readonly<Record<string, (facts: Facts) => CheckResult | undefined>
   security: brokers.checkSecurity,
   metrics: checkMetrics,
   groups: checkGroups,
+  streams: checkStreams,
   offsets: checkOffsets,
   transactions: checkTransactions,
   migration: checkMigration

@@ -9,6 +9,7 @@ import type { MoveProgress } from '../moves/copies.ts'
 import type { QuorumState } from '../brokers/quorum-state.ts'
 import type { TierReports } from '../tier/tier-reports.ts'
 import type { TierTrouble } from '../tier/troubles.ts'
+import type { GroupState } from '../groups/state.ts'
 import type { QueueFacts } from '../why/queue-facts.ts'
 import type { RecentHistory } from './history.ts'
 
@@ -28,6 +29,8 @@ export interface Facts extends InternalFacts {
   readonly failedLogs: Fact<ReadonlySet<string>>
   readonly moves: Fact<{ readonly moves: readonly MoveProgress[]; readonly drains: readonly DrainStatus[] }>
   readonly queues: Fact<Listing<QueueFacts>>
+  /** The streams groups that have members. */
+  readonly streams?: Fact<Listing<GroupState>> | undefined
   /** Undefined if the cluster has no tiered storage. */
   readonly tier: TierFacts | undefined
   readonly links?: Fact<readonly LinkStatus[]> | undefined

@@ -10,7 +10,8 @@ import { drainStatus } from '../brokers/drain-status.ts'
 import { isDraining } from '../brokers/draining.ts'
 import { type KnownBroker, knownBrokers } from '../brokers/known.ts'
 import { configsOf, requestName } from '../configs/resources.ts'
-import { allGroups } from '../groups/all-groups.ts'
+import { allGroups, type ListedGroup } from '../groups/all-groups.ts'
+import { findStreamsGroup } from '../groups/streams.ts'
 import { logDirsOf } from '../brokers/log-dirs.ts'
 import { listJobs } from '../jobs/operations.ts'
 import type { JobStatus } from '../jobs/status.ts'
@@ -25,7 +26,7 @@ import { hasOpenNodePort, securityKeys } from './node-security.ts'
 
 /** How long to observe reassignments to see whether they are making progress. */
 const WATCH_MS = 2000
-const CONCURRENT_QUEUES_MAX = 8
+const CONCURRENT_GROUPS_MAX = 8
 const tieredKey = 'remote.log.storage.system.enable'
 const settingKeys = [
   'admin.port',
@@ -113,12 +114,23 @@ export async function readMoves(session: Session) {
 export async function readQueues(session: Session) {
   const { groups, missing: unlisted } = await allGroups(session.cluster)
   const queues = groups.filter(({ id, type }) => type === 'share' && !isRedriveGroup(id))
-  const permits = new Semaphore(CONCURRENT_QUEUES_MAX)
+  const permits = new Semaphore(CONCURRENT_GROUPS_MAX)
   const read = await Promise.all(queues.map(({ id }) => permits.run(() => attempt(queueFacts(session, { group: id })))))
   return {
     items: read.flatMap(({ value }) => value ?? []),
     missing: [...unlisted, ...read.flatMap(({ failure }) => failure ?? [])]
   }
+}
+
+/** A coordinator that does not list its groups is reported by the check of all groups. */
+export async function readStreams({ cluster }: Session) {
+  const { groups } = await allGroups(cluster)
+  const running = groups.filter(({ type, state }) => type === 'streams' && state !== 'Empty')
+  const permits = new Semaphore(CONCURRENT_GROUPS_MAX)
+  const describe = async ({ id, coordinator }: ListedGroup) =>
+    (await findStreamsGroup(await cluster.broker(coordinator), id)) ?? []
+  const read = await Promise.all(running.map((group) => permits.run(() => attempt(describe(group)))))
+  return { items: read.flatMap(({ value }) => value ?? []), missing: read.flatMap(({ failure }) => failure ?? []) }
 }
 
 /** A cluster below the feature level of links has none, and its brokers may not have the route. */

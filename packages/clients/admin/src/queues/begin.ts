@@ -48,9 +48,12 @@ export async function beginAtEarliest(session: Session, queue: Queue): Promise<v
 export async function isShareGroup(coordinator: Connection, group: string): Promise<boolean> {
   const state = await findAnyGroup(coordinator, group)
   if (state === undefined || state.type === 'share') return state !== undefined
-  throw new KafkaError(`group ${group} is a consumer group; choose a different group name for the queue`, {
-    code: ErrorCode.INCONSISTENT_GROUP_PROTOCOL
-  })
+  throw new KafkaError(
+    `group ${group} is a ${state.type === 'streams' ? 'streams' : 'consumer'} group; choose a different group name for the queue`,
+    {
+      code: ErrorCode.INCONSISTENT_GROUP_PROTOCOL
+    }
+  )
 }
 
 export async function partitionsWithoutStart(

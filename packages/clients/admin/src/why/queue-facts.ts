@@ -40,7 +40,7 @@ export async function queueFacts(session: Session, question: ReportQuestion): Pr
   const state = await groupState(coordinator, group)
   if (state.type !== 'share')
     throw new ConflictError(
-      `group ${group} is a consumer group, not a queue; use \`gregor groups describe ${group}\` instead`
+      `group ${group} is a ${state.type === 'streams' ? 'streams' : 'consumer'} group, not a queue; use \`gregor groups describe ${group}\` instead`
     )
   const offsets = (await shareOffsets(coordinator, group)).filter(
     (at) => topic === undefined || (at.topic === topic && at.partition === partition)

@@ -6,7 +6,9 @@ import {
   logEnds,
   shareLags,
   shareOffsets,
-  withMembers
+  streamsFindings,
+  withMembers,
+  withTaskLags
 } from '@gregor/admin/groups'
 import { ShareLevel, shareLevelOf } from '@gregor/admin/queues'
 import type { Connection } from '@gregor/client'
@@ -42,6 +44,7 @@ export async function describeGroup(request: HttpRequest, id: string): Promise<G
   return {
     ...groupRow({ ...group, ...lagSummary(lags) }),
     ...offsets,
+    streams: group.streams ? { ...withTaskLags(group.streams, lags), findings: streamsFindings(group) } : null,
     assignor: group.protocol,
     coordinator: broker.id,
     members: group.members.map((member) => ({

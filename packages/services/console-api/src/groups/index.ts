@@ -8,6 +8,7 @@ import { listKeptOffsets } from './kept-offsets.ts'
 import { groupRow, lateFirst } from './lag-total.ts'
 import { groupLags } from './lags.ts'
 import { previewMoves } from './preview.ts'
+import { describeTopology } from './topology.ts'
 
 export const groupsRoutes: readonly Route[] = [
   route.get(
@@ -27,6 +28,12 @@ export const groupsRoutes: readonly Route[] = [
     'Returns the state of the record at `topic`, `partition` and `offset` in the share group `id`.',
     'Describe on the group and the topic',
     (request) => lookUpRecord(request, groupOf(request))
+  ),
+  route.get(
+    'group/topology',
+    'Returns the topology of the streams group `id`, laid out in rows and columns.',
+    'Describe on the group and its topics',
+    (request) => describeTopology(request, groupOf(request))
   ),
   {
     method: 'DELETE',

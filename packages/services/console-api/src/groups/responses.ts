@@ -1,4 +1,4 @@
-import type { GroupMember } from '@gregor/admin/groups'
+import type { GroupMember, StreamsFinding, StreamsWithLag } from '@gregor/admin/groups'
 import type { TopicPartition } from '@gregor/client'
 
 /** Says how the reported lag in records relates to the true lag. */
@@ -17,7 +17,7 @@ export interface GroupRow extends LagFigures {
   readonly id: string
   /** Kafka's name for the state, such as Stable, Empty or Reconciling. */
   readonly state: string
-  /** `classic`, `consumer` (KIP-848) or `share`. */
+  /** `classic`, `consumer` (KIP-848), `share` or `streams`. */
   readonly type: string
   /** Omits the topics that the group no longer subscribes to. */
   readonly topics: readonly string[]
@@ -111,7 +111,27 @@ export interface GroupResponse extends GroupRow {
   /** The group's events, newest first. Null if the coordinator did not return the history. */
   readonly history: { readonly sinceMs: number; readonly events: readonly GroupEventRow[] } | null
   readonly share: ShareGroupFacts | null
+  readonly streams: (StreamsWithLag & { readonly findings: readonly StreamsFinding[] }) | null
   readonly denied: { readonly move?: string | undefined; readonly delete?: string | undefined }
+}
+
+export interface TopologyNode {
+  readonly kind: 'topic' | 'processor'
+  readonly name: string
+  /** The state stores that a processor uses. */
+  readonly stores: readonly string[]
+  readonly row: number
+  /** May be a fraction, because each row is centered. */
+  readonly column: number
+  /** The indexes of the nodes that receive this node's records. */
+  readonly successors: readonly number[]
+}
+
+export interface TopologyResponse {
+  /** False if the application has not described its processors, so that each subtopology is a single node. */
+  readonly isDescribed: boolean
+  readonly subtopologies: readonly { readonly id: string; readonly nodes: readonly TopologyNode[] }[]
+  readonly globalStores: readonly (readonly TopologyNode[])[]
 }
 
 /** In `from` and `to`, null means that the group has no offset. */

@@ -1,5 +1,6 @@
 import type { Session } from '@gregor/admin'
 import { quorumState } from '@gregor/admin/brokers'
+import type { GroupState } from '@gregor/admin/groups'
 import {
   type Fact,
   type Facts,
@@ -8,7 +9,8 @@ import {
   readJobs,
   readLinks,
   readMoves,
-  readQueues
+  readQueues,
+  readStreams
 } from '@gregor/admin/health'
 import { failedLeaderLogs } from '@gregor/client'
 import { type HttpNode, type HttpRequest, type Part, permissions } from '@gregor/http'
@@ -86,7 +88,7 @@ export async function factsFor(request: HttpRequest, local: LocalNode): Promise<
     const [early, probed] = await Promise.all([readQuorum(), probing])
     return early.failure === undefined && probed.some(({ probe }) => probe.failure !== undefined) ? readQuorum() : early
   }
-  const [brokers, internal, vitals, quorum, failedLogs, moves, queues, links, jobs] = await Promise.all([
+  const [brokers, internal, vitals, quorum, failedLogs, moves, queues, streams, links, jobs] = await Promise.all([
     probing,
     internalFacts(request),
     denied ? [] : node.part(clusterVitals).read(),
@@ -94,6 +96,7 @@ export async function factsFor(request: HttpRequest, local: LocalNode): Promise<
     cached(node, 'failed logs', survey, ({ cluster }) => failedLeaderLogs(cluster, allPartitions(node))).get(),
     denied ?? cached(node, 'moves', survey, readMoves).get(),
     denied ?? cached(node, 'queues', survey, readQueues).get(),
+    denied ? undefined : cached(node, 'streams', survey, readStreams).get(),
     hasLinks(node.metadata.image) ? (denied ?? cached(node, 'links', { freshMs: 1000 }, readLinks).get()) : undefined,
     hasJobs(node.metadata.image) ? (denied ?? cached(node, 'jobs', { freshMs: 1000 }, readJobs).get()) : undefined
   ])
@@ -123,9 +126,22 @@ export async function factsFor(request: HttpRequest, local: LocalNode): Promise<
       ),
       missing: missing.map(() => 'some share groups could not be read')
     })),
+    streams: streams?.value && {
+      value: {
+        items: streams.value.items.filter(
+          (group) => caller.may(permissions.group.describe, group.id) && streamsTopics(group).every(maySee)
+        ),
+        missing: streams.value.missing.map(() => 'some streams groups could not be read')
+      }
+    },
     tier: brokers.some(({ probe }) => probe.value?.isTiered) ? tierOf(vitals, brokers, maySee) : undefined
   }
 }
+
+const streamsTopics = ({ streams }: GroupState) =>
+  (streams?.subtopologies ?? []).flatMap(({ inputTopics, changelogTopics }) =>
+    [...inputTopics, ...changelogTopics].map((topic) => ({ topic }))
+  )
 
 const map = <From, To>(fact: Fact<From>, change: (value: From) => To): Fact<To> =>
   fact.failure === undefined ? { value: change(fact.value) } : fact

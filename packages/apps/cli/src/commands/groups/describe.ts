@@ -1,6 +1,6 @@
 import type { ResultOf, Session } from '@gregor/admin'
-import { describeGroup, type GroupMember, type PartitionLag } from '@gregor/admin/groups'
-import { some } from '@gregor/admin/health'
+import { describeGroup, type GroupMember, type PartitionLag, type StreamsWithLag } from '@gregor/admin/groups'
+import { type Finding, some } from '@gregor/admin/health'
 import { count, duration } from '@gregor/base/format'
 import { partitionText } from '@gregor/client'
 import { list, table } from '../../format/table.ts'
@@ -20,8 +20,11 @@ function groupText(group: Group): string {
     `${id}: ${state}, ${type}${protocol === '' ? '' : `, ${protocol}`}, ${count(members.length, 'member')}, ${partitions.length === 0 ? 'no offsets' : `lag ${totalText(group)}`}`
   ]
   if (members.length > 0) parts.push(membersTable(members))
+  if (group.type !== 'share' && group.streams?.subtopologies.some(({ tasks }) => tasks.length > 0))
+    parts.push(tasksTable(group.streams))
   if (partitions.length > 0) parts.push(partitionsTable(group))
-  const notes = group.type === 'share' ? [] : notesOn(id, group.partitions)
+  const notes =
+    group.type === 'share' ? [] : [...(group.findings ?? []).map(findingText), ...notesOn(id, group.partitions)]
   if (notes.length > 0) parts.push(notes.join('\n'))
   return parts.join('\n\n')
 }
@@ -77,6 +80,26 @@ function membersTable(members: readonly GroupMember[]): string {
       host,
       assignment.map(({ topic, partitions }) => `${topic}:${list(partitions)}`).join(' ')
     ])
+  )
+}
+
+const sentence = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`
+
+const findingText = ({ what, todo }: Finding): string => `${sentence(what)} ${sentence(todo)}`
+
+/** Tasks are named as in the application's log: the subtopology, an underscore and the partition. */
+function tasksTable({ subtopologies }: StreamsWithLag): string {
+  return table(
+    ['task', 'lag', 'active', 'standby', 'warm-up'],
+    subtopologies.flatMap(({ id, tasks }) =>
+      tasks.map(({ partition, lag, isUpperBound, active, standbys, warmups }) => [
+        `${id}_${partition}`,
+        isUpperBound && lag ? `up to ${lag}` : lag,
+        active,
+        standbys.join(' ') || null,
+        warmups.join(' ') || null
+      ])
+    )
   )
 }
 

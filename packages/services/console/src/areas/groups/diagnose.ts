@@ -9,7 +9,7 @@ interface Reason {
   readonly link?: { readonly label: string; readonly href: string }
 }
 
-type Observed = Pick<GroupResponse, 'lag' | 'partitions' | 'members' | 'history' | 'share'>
+type Observed = Pick<GroupResponse, 'state' | 'lag' | 'partitions' | 'members' | 'history' | 'share'>
 
 /** Healthy consumers usually commit within a few seconds. */
 const FIRST_COMMIT_SECONDS = 60
@@ -103,9 +103,9 @@ function withoutWorkers(group: Observed): Reason | undefined {
   }
 }
 
-function unassigned({ partitions, members }: Observed): Reason | undefined {
+function unassigned({ state, partitions, members }: Observed): Reason | undefined {
   const found = partitions.filter((partition) => partition.member === null && isBehind(partition))
-  if (members.length === 0 || found.length === 0) return undefined
+  if (members.length === 0 || state === 'NotReady' || found.length === 0) return undefined
   const text = `No member is assigned ${named(found)}. The group is probably rebalancing.`
   return { tone: 'info', title: 'Some partitions have no consumer.', text }
 }

@@ -1,10 +1,14 @@
 import type { GroupResponse } from '@gregor/console-api/responses'
+import { useSignal } from '@preact/signals'
+import type { FunctionComponent } from 'preact'
+import { useEffect } from 'preact/hooks'
 import {
   Callout,
   countText,
   DialogButton,
   Facts,
   Loaded,
+  Loading,
   nowMs,
   Page,
   type PageProps,
@@ -30,25 +34,40 @@ import { Deliveries } from './share.tsx'
 import { UnsubscribedTopics } from './unsubscribed.tsx'
 import { Behind, GroupState, Lag } from './words.tsx'
 
-const ShareConfigs = ({ group }: { readonly group: GroupResponse }) => (
-  <Configs type="group" name={group.id} keys={/^(?:share|errors)\./} />
+const GroupConfigs = ({ group }: { readonly group: GroupResponse }) => (
+  <Configs type="group" name={group.id} keys={group.share ? /^(?:share|errors)\./ : /^streams\./} />
 )
 
+const NotLoaded = () => <p>The topology could not be loaded. Reload the page.</p>
+
+function LazyTopology({ group }: { readonly group: GroupResponse }) {
+  const shown = useSignal<FunctionComponent<{ readonly group: GroupResponse }>>(Loading)
+  useEffect(() => {
+    import('./topology.tsx').then(
+      ({ Topology }) => (shown.value = Topology),
+      () => (shown.value = NotLoaded)
+    )
+  }, [])
+  return <shown.value group={group} />
+}
+
+/** A view with `types` applies only to groups of these types. */
 const allViews = [
+  { name: 'topology', label: 'Topology', View: LazyTopology, types: ['streams'] },
   { name: 'partitions', label: 'Partitions', View: Partitions },
-  { name: 'record', label: 'Look up a record', View: LookUp, needsShare: true },
-  { name: 'dead-letters', label: 'Dead letters', View: DeadLetters, needsShare: true },
+  { name: 'record', label: 'Look up a record', View: LookUp, types: ['share'] },
+  { name: 'dead-letters', label: 'Dead letters', View: DeadLetters, types: ['share'] },
   { name: 'members', label: 'Members', View: Members },
   { name: 'history', label: 'History', View: History },
-  { name: 'configs', label: 'Configs', View: ShareConfigs, needsShare: true },
+  { name: 'configs', label: 'Configs', View: GroupConfigs, types: ['share', 'streams'] },
   { name: 'undo', label: 'Undo', View: EarlierOffsets }
-] as const
+]
 
 export function Group({ params: { group: id } }: PageProps<'group'>) {
   const resource = useResource<GroupResponse>(withQuery('group', { id }))
   const { data } = resource
-  const views = allViews.filter((view) => !('needsShare' in view) || data?.share)
-  const shown = views.find(({ name }) => name === query.value.get('view')) ?? allViews[0]
+  const views = allViews.filter(({ types }) => types?.includes(data?.type ?? '') ?? true)
+  const shown = views.find(({ name }) => name === query.value.get('view')) ?? views[0]!
   const tabs = views.map(({ name, label }) => ({
     label,
     href: path`#/groups/${id}?view=${name}`,
@@ -106,6 +125,14 @@ function Summary({ group }: { readonly group: GroupResponse }) {
         }}
       />
       {share && <Deliveries {...share} />}
+      {group.streams?.findings.map(({ condition, title, detail, todo }) => (
+        <Callout key={condition} tone={condition === 'streams-not-ready' ? 'warn' : 'info'}>
+          <strong>
+            <Sentence value={`${title}.`} />
+          </strong>{' '}
+          <Sentence value={`${detail}.`} /> <Sentence value={`${todo}.`} />
+        </Callout>
+      ))}
       {diagnose(group, nowMs()).map(({ tone, title, text, link }) => (
         <Callout key={title} tone={tone}>
           <strong>{title}</strong> <Sentence value={text} /> {link && <a href={link.href}>{link.label}</a>}

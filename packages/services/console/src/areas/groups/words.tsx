@@ -17,6 +17,7 @@ const states: Readonly<Record<string, readonly [Tone, string]>> = {
   Empty: ['neutral', 'No members'],
   PreparingRebalance: ['info', 'Rebalancing'],
   CompletingRebalance: ['info', 'Rebalancing'],
+  NotReady: ['warn', 'Not ready'],
   Assigning: ['info', 'Assigning'],
   Reconciling: ['info', 'Reconciling']
 }

@@ -21,6 +21,7 @@ const member = { id: 'a', clientId: 'a', host: '10.0.0.1', instanceId: null, ass
 
 function told(partition: Partial<GroupPartition>, group: Partial<GroupResponse> = {}): string[] {
   const observed = {
+    state: 'Stable',
     lag: '4',
     partitions: [{ ...reading, ...partition }],
     members: [member],
