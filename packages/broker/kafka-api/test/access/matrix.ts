@@ -13,6 +13,7 @@ import {
 import { featureRecord, shareVersion } from '@gregor/metadata'
 import type { Api } from '@gregor/protocol'
 import { neededAccess } from '../../src/handlers/all.ts'
+import { topologyOf } from '../../../../../test/support/streams.ts'
 import type { Harness } from '../support/harness.ts'
 import { batchOf } from '../support/records.ts'
 import type { Message } from '../support/sample-message.ts'
@@ -92,6 +93,8 @@ async function withShareGroup({ cluster: metadata, groups }: Harness): Promise<v
   metadata.replay([featureRecord(shareVersion, 1)])
   await groups.shareGroups.alterOffsets({ groupId: 'a', topics: [] })
 }
+
+const readsFlights = topologyOf({ sourceTopics: ['flights'] })
 
 const matrix: Readonly<Record<string, readonly Case[]>> = {
   Produce: [{ needs: [topic.write] }, { needs: [transactionalId.write, topic.write], ask: withTransaction }],
@@ -180,6 +183,12 @@ const matrix: Readonly<Record<string, readonly Case[]>> = {
   ShareGroupDescribe: only(group.describe),
   ShareFetch: inShareSession,
   ShareAcknowledge: inShareSession,
+  StreamsGroupHeartbeat: [
+    { needs: [group.read], ask: (message) => ({ ...message, topology: null }) },
+    { needs: [group.read, topic.describe], ask: (message) => ({ ...message, topology: readsFlights }) }
+  ],
+  StreamsGroupDescribe: only(group.describe),
+  StreamsGroupTopologyDescriptionUpdate: only(group.read),
   DescribeShareGroupOffsets: only(group.describe, topic.describe),
   AlterShareGroupOffsets: [{ needs: [group.read, topic.read], before: withShareGroup }],
   DeleteShareGroupOffsets: [{ needs: [group.delete, topic.read], before: withShareGroup }],
@@ -226,5 +235,7 @@ export const leftOut: Readonly<Record<string, readonly Permission[]>> = {
   ListTransactions: [transactionalId.describe],
   ConsumerGroupDescribe: [topic.describe],
   ShareGroupDescribe: [topic.describe],
+  StreamsGroupHeartbeat: [cluster.create, topic.create],
+  StreamsGroupDescribe: [topic.describe],
   DescribeDelegationToken: [delegationToken.describe, user.describeTokens]
 }
