@@ -74,8 +74,11 @@ export const features: readonly Feature[] = [
   { name: 'group.version', minLevel: 0, maxLevel: 1, firstLevel: 1, fixed: true },
   /** Voters are identified by their directories, and the set of voters can change at run time (KIP-853). */
   { name: 'kraft.version', minLevel: 0, maxLevel: 1, firstLevel: 1, fixed: true },
-  /** The Kafka version of the metadata: 30 is 4.3-IV0. Tools derive the release of a cluster from it. */
-  { name: 'metadata.version', minLevel: 30, maxLevel: 30, firstLevel: 30 },
+  /**
+   * The Kafka version of the metadata: 30 is 4.3-IV0, and 33 is 4.4-IV2. Tools derive the release of a cluster from it.
+   * No behavior depends on it, because the features of 4.4 that need a level have their own.
+   */
+  { name: 'metadata.version', minLevel: 30, maxLevel: 33, firstLevel: 30 },
   /** Share groups (KIP-932) and their dead-letter queues (KIP-1191). */
   {
     name: 'share.version',
@@ -84,6 +87,15 @@ export const features: readonly Feature[] = [
     firstLevel: 0,
     foundingLevel: 2,
     adds: { 1: 'serve share groups', 2: 'write to dead-letter topics' }
+  },
+  /** Streams groups (KIP-1071). An older version would ignore their records when it becomes their coordinator. */
+  {
+    name: 'streams.version',
+    minLevel: 0,
+    maxLevel: 1,
+    firstLevel: 0,
+    foundingLevel: 1,
+    adds: { 1: 'serve streams groups' }
   },
   /**
    * At level 2, ending a transaction bumps the producer epoch, and leaders add partitions to transactions (KIP-890).
@@ -106,6 +118,12 @@ export const shareVersion: Feature = features.find(({ name }) => name === 'share
 /** The error message that clients get while `share.version` is 0. */
 export const shareGroupsAreOff =
   'Share groups are disabled in this cluster (share.version is 0). Once all brokers are upgraded, enable them with: gregor queue enable'
+
+export const streamsVersion: Feature = features.find(({ name }) => name === 'streams.version')!
+
+/** The error message that clients get while `streams.version` is 0. */
+export const streamsGroupsAreOff =
+  'Streams groups are disabled in this cluster (streams.version is 0). Once all brokers are upgraded, enable them with: kafka-features upgrade --feature streams.version=1. Until then, use group.protocol=classic'
 
 export interface LevelRange {
   readonly minLevel: number

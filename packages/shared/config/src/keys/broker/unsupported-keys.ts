@@ -28,22 +28,7 @@ export const unsupportedKeys: Readonly<Record<string, ConfigKey>> = Object.fromE
     ['replication.quota.window.num', 'int', 11],
     ['replication.quota.window.size.seconds', 'int', 1]
   ]),
-  ...group('streams groups are not supported yet. Run Kafka Streams with group.protocol=classic.', [
-    ['group.streams.assignment.interval.ms', 'int', 1_000, { dynamic: true }],
-    ['group.streams.assignors', 'list', ['sticky']],
-    ['group.streams.heartbeat.interval.ms', 'int', 5_000],
-    ['group.streams.initial.rebalance.delay.ms', 'int', 3_000],
-    ['group.streams.max.assignment.interval.ms', 'int', 15_000],
-    ['group.streams.max.heartbeat.interval.ms', 'int', 15_000],
-    ['group.streams.max.session.timeout.ms', 'int', 60_000],
-    ['group.streams.max.size', 'int', 2_147_483_647],
-    ['group.streams.max.standby.replicas', 'int', 2],
-    ['group.streams.min.assignment.interval.ms', 'int', 0],
-    ['group.streams.min.heartbeat.interval.ms', 'int', 5_000],
-    ['group.streams.min.session.timeout.ms', 'int', 45_000],
-    ['group.streams.num.standby.replicas', 'int', 0],
-    ['group.streams.rack.aware.assignment.tags', 'list', []],
-    ['group.streams.session.timeout.ms', 'int', 45_000],
+  ...group('Gregor cannot load Java classes. It keeps topology descriptions without a plug-in.', [
     ['group.streams.topology.description.plugin.class', 'class', undefined]
   ]),
   ...group('Gregor cannot load Java classes.', [
@@ -62,14 +47,8 @@ export const unsupportedKeys: Readonly<Record<string, ConfigKey>> = Object.fromE
     ['config.providers', 'list', [], { dynamic: true }]
   ]),
   ...group('two-phase commit is not supported yet.', [['transaction.two.phase.commit.enable', 'boolean', false]]),
-  ...group('add voters with kafka-metadata-quorum add-controller.', [
-    ['controller.quorum.auto.join.enable', 'boolean', false]
-  ]),
   ...group('a broker opens all of its listeners once it has caught up with the cluster metadata.', [
     ['early.start.listeners', 'list', undefined]
-  ]),
-  ...group('there is no separate limit for decompressed records yet. Use max.message.bytes.', [
-    ['max.decompressed.message.bytes', 'int', 2_147_483_639, { dynamic: true }]
   ])
 ])
 
