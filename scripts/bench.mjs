@@ -29,6 +29,7 @@
 //   npm run bench -- link [--only NAME,…]   compares a link with MirrorMaker 2
 //   npm run bench -- scale [--only NAME]    measures how Gregor behaves as the load and the cluster grow
 //   npm run bench -- sql [--only NAME,…]    measures SQL over topics, and compares it with Flink
+//   npm run bench -- streams [--rounds 3]   compares streams groups with those of Apache Kafka 4.4
 //   npm run bench -- soak [--minutes 30]    runs a long mixed load, verifies the data and reports memory growth
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { resolve } from 'node:path'

@@ -105,6 +105,8 @@ export async function startCluster({
       process.signal(signal)
       await process.ended
     },
+    /** Restarts one stopped broker, but does not wait until it is ready. */
+    startOne: (id) => cluster.start(id),
     /** Stops all brokers with SIGTERM or SIGKILL. */
     end: async (signal) => {
       for (const process of processes()) process.signal(signal)

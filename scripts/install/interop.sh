@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs what the interop suites need besides Node: kcat (Debian), confluent-kafka (PyPI, in a virtual environment in
 # the repository), Apache Kafka's Java tools and message schemas (using GREGOR_KAFKA_SH and the scripts next to it), the
-# jars for our Java programs and for Kafka 4.4 (Maven, JDK 17), and the franz-go tests if Go is available.
+# jars for our Java programs, Kafka 4.4 and Kafka Streams (Maven, JDK 17), and the franz-go tests if Go is available.
 # Prints the environment variables for the suites. The script finishes quickly if everything is already installed.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
@@ -29,6 +29,8 @@ jars() {
 }
 jars pom.xml java
 jars pom-4.4.xml kafka-4.4
+jars pom-streams-4.4.xml streams-4.4
+jars pom-streams-4.2.xml streams-4.2
 franz=$root/.tmp/franz-go franz_version=v1.22.3
 if command -v go >/dev/null && ! grep -qs "franz-go $franz_version" "$franz/go.mod"; then
   rm -rf "$franz" && mkdir -p "$franz"

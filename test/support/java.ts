@@ -65,6 +65,16 @@ const options = [
 
 /** Starts a program, given its main class. */
 export function startJava(main: string, args: readonly string[], version: KafkaVersion = '4.3'): Program {
-  const libraries = version === '4.3' ? jars : join(kafka44Directory, 'libs', '*')
-  return startProgram('java', [...options, '-cp', `${libraries}:${classes}`, main, ...args])
+  return startWith(version === '4.3' ? jars : join(kafka44Directory, 'libs', '*'), main, args)
 }
+
+export const streamsVersions = ['4.2', '4.3', '4.4'] as const
+export type StreamsVersion = (typeof streamsVersions)[number]
+
+/** Starts a program with the given version of Kafka Streams. */
+export function startStreamsJava(main: string, args: readonly string[], version: StreamsVersion): Program {
+  return startWith(version === '4.3' ? jars : join(directory, '..', `streams-${version}`, 'libs', '*'), main, args)
+}
+
+const startWith = (libraries: string, main: string, args: readonly string[]): Program =>
+  startProgram('java', [...options, '-cp', `${libraries}:${classes}`, main, ...args])

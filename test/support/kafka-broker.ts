@@ -1,7 +1,8 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { jvmOptions, kafkaScript } from './kafka-tools.ts'
+import type { KafkaVersion } from './java.ts'
+import { kafkaCommand } from './kafka-tools.ts'
 import { writeProperties } from './lone-node.ts'
 import { freePorts } from './ports.ts'
 import { startProgram } from './program.ts'
@@ -13,6 +14,9 @@ import { until } from './until.ts'
 export interface KafkaBroker {
   readonly port: number
   readonly logDirectory: string
+  readonly propertiesFile: string
+  /** Shuts the broker down cleanly, and keeps its directory. */
+  stop(): Promise<void>
   /** Kills the broker and removes its directory. */
   dispose(): Promise<void>
 }
@@ -27,7 +31,8 @@ interface ExtraListener {
 /** Starts a single-node Kafka cluster. `settings` determines the security protocol of the listener named PLAINTEXT. */
 export async function startKafkaBroker(
   settings: Readonly<Record<string, string>>,
-  extra: readonly ExtraListener[] = []
+  extra: readonly ExtraListener[] = [],
+  version: KafkaVersion = '4.3'
 ): Promise<KafkaBroker> {
   const directory = await mkdtemp(join(tmpdir(), 'gregor-kafka-'))
   const [port, controllerPort] = (await freePorts(2)) as [number, number]
@@ -55,11 +60,15 @@ export async function startKafkaBroker(
     ...settings
   })
   const format = ['kafka.tools.StorageTool', 'format', '-t', 'MkU3OEVBNTcwNTJENDM2Qg', '-c', properties]
-  await runOk(kafkaScript, ['run', ...jvmOptions, ...format])
-  const program = startProgram(kafkaScript, ['run', ...jvmOptions, 'kafka.Kafka', properties])
+  await runOk(...kafkaCommand(version, format))
+  const program = startProgram(...kafkaCommand(version, ['kafka.Kafka', properties]))
   const dispose = async () => {
     await program.kill()
     await rm(directory, { recursive: true, force: true })
+  }
+  const stop = async () => {
+    program.signal('SIGTERM')
+    await program.ended
   }
   const connects = () =>
     rawClient(port).then(
@@ -71,7 +80,7 @@ export async function startKafkaBroker(
     )
   const decided = async () => !program.running || (await connects())
   await until('Kafka serves or has ended', decided, 120_000).catch(() => false)
-  if (program.running && (await connects())) return { port, logDirectory, dispose }
+  if (program.running && (await connects())) return { port, logDirectory, propertiesFile: properties, stop, dispose }
   await dispose()
   throw new Error(`Kafka did not start:\n${[...program.lines, ...program.errors].slice(-40).join('\n')}`)
 }

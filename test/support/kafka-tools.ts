@@ -19,9 +19,10 @@ export const jvmOptions = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC']
 const jvms: Partial<Record<KafkaVersion, { readonly running: Program; asked: number }>> = {}
 afterAll(() => Promise.all(Object.values(jvms).map(({ running }) => running.kill())))
 
-function startTools(version: KafkaVersion): Program {
+/** Returns the command and arguments that run a main class with the jars of the given Kafka version. */
+export function kafkaCommand(version: KafkaVersion, args: readonly string[]): [string, string[]] {
   const home = version === '4.3' ? [] : [`KAFKA_HOME=${kafka44Directory}`]
-  return startProgram('env', [...home, kafkaScript, 'run', ...jvmOptions, tools])
+  return ['env', [...home, kafkaScript, 'run', ...jvmOptions, ...args]]
 }
 
 /** Runs an Apache Kafka command-line tool by class name, with `input` as its standard input. */
@@ -30,7 +31,7 @@ export async function tryKafkaTool(
   args: readonly string[],
   { input = '', version = '4.3' }: { readonly input?: string; readonly version?: KafkaVersion } = {}
 ): Promise<RunResult> {
-  const jvm = (jvms[version] ??= { running: startTools(version), asked: 0 })
+  const jvm = (jvms[version] ??= { running: startProgram(...kafkaCommand(version, [tools])), asked: 0 })
   const { running } = jvm
   const turn = jvm.asked++
   running.tell([input, tool, ...args].map((text) => Buffer.from(text).toString('base64')).join(' '))

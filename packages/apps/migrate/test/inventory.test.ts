@@ -25,8 +25,8 @@ import * as kafka from './support/kafka-records.ts'
 const host = new Host()
 afterEach(() => void jest.restoreAllMocks())
 
-async function withRecords(records: readonly Stored[]): Promise<void> {
-  await host.kafka([...internalTopicRecords(...new Set(records.map(({ topic }) => topic))), kafka.acl('alice')])
+async function withRecords(records: readonly Stored[], ...metadata: Buffer[]): Promise<void> {
+  await host.kafka([...internalTopicRecords(...new Set(records.map(({ topic }) => topic))), kafka.acl('alice'), ...metadata])
   await writeInternalTopics(host.path('data'), records)
 }
 const dryRun = () => host.migrate({ isDryRun: true })
@@ -43,6 +43,12 @@ describe('gregor migrate', () => {
       '2 topics, 100 log ends, 400 groups, 100 members, 300 offsets, 200 transactional ids, 20 open transactions, 0 share partitions, 1 ACL'
     )
     expect(notes).not.toContain('not checked')
+  })
+
+  test.each([0, 1])('checks %i of one streams group if that is the level of streams.version', async (level) => {
+    const group = stored('words', { key: keyOf(17, 'words'), value: Buffer.from('000000000001000000000000000000', 'hex') })
+    await withRecords([group], kafka.feature('streams.version', level))
+    expect((await dryRun()).plan.found.groups).toBe(level)
   })
 
   test('rejects a record that the coordinator would skip, unless a later record supersedes it', async () => {
@@ -66,12 +72,11 @@ describe('gregor migrate', () => {
   test('lists the records that it does not migrate', async () => {
     const value = Buffer.alloc(8)
     await withRecords([
-      stored('words', { key: keyOf(17, 'words'), value }),
       stored('later', { key: keyOf(99, 'later'), value }),
       { ...offset('stranded', 1), owner: 'another' }
     ])
     const { notes, plan } = await dryRun()
-    for (const words of ['streams groups words', 'Records of later have a type', 'The state of stranded is stored in'])
+    for (const words of ['Records of later have a type', 'The state of stranded is stored in'])
       expect(notes).toContain(words)
     expect(plan.found.offsets).toBe(0)
   })

@@ -93,8 +93,8 @@ describe("Kafka's metadata", () => {
     ])
   })
 
-  test('keeps the feature levels that clients depend on, and logs a warning if streams groups are enabled', async () => {
-    const { image, notes } = await imported(
+  test('keeps the feature levels that clients depend on', async () => {
+    const { image } = await imported(
       kafka.feature('metadata.version', 21),
       kafka.feature('share.version', 1),
       kafka.feature('streams.version', 1)
@@ -102,11 +102,11 @@ describe("Kafka's metadata", () => {
     const levels = Object.fromEntries(features.map((feature) => [feature.name, finalizedLevel(image, feature)]))
     expect(levels).toMatchObject({
       'share.version': 1,
+      'streams.version': 1,
       'transaction.version': 0,
       'gregor.version': 1,
       'metadata.version': 30
     })
-    expect(notes).toContain('group.protocol=streams must switch to classic')
   })
 
   test.each([

@@ -1,6 +1,6 @@
 import { count } from '@gregor/base/format'
 
-export type GroupProtocol = 'classic' | 'consumer' | 'share'
+export type GroupProtocol = 'classic' | 'consumer' | 'share' | 'streams'
 
 /** Identifies a piece of a coordinator's state. */
 export interface EntryKey {

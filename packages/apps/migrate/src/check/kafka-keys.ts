@@ -10,8 +10,8 @@ export const coordinatorTopics: readonly string[] = [
   internalTopics.shareGroupState
 ]
 
-const groupTypes: Readonly<Record<number, GroupProtocol>> = { 2: 'classic', 3: 'consumer', 11: 'share' }
-const memberTypes: Readonly<Record<number, GroupProtocol>> = { 5: 'consumer', 10: 'share' }
+const groupTypes: Readonly<Record<number, GroupProtocol>> = { 2: 'classic', 3: 'consumer', 11: 'share', 17: 'streams' }
+const memberTypes: Readonly<Record<number, GroupProtocol>> = { 5: 'consumer', 10: 'share', 19: 'streams' }
 
 /** Returns the entry that a record updates, or undefined for unchecked record types such as target assignments. */
 export function entryKeyOf(topic: string, key: Buffer): EntryKey | undefined {

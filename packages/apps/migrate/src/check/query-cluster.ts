@@ -19,8 +19,9 @@ import { OffsetFetchApi } from '@gregor/protocol/messages/offset-fetch'
 import { OffsetForLeaderEpochApi } from '@gregor/protocol/messages/offset-for-leader-epoch'
 import { ReadShareGroupStateSummaryApi } from '@gregor/protocol/messages/read-share-group-state-summary'
 import { ShareGroupDescribeApi } from '@gregor/protocol/messages/share-group-describe'
+import { StreamsGroupDescribeApi } from '@gregor/protocol/messages/streams-group-describe'
 import { DECOMPRESSED_BYTES_MAX } from './entry-replay.ts'
-import { entryId, type EntryKey, type LogInventory, logName, shareStateValue, transactionValue } from './inventory.ts'
+import { entryId, type EntryKey, type GroupProtocol, type LogInventory, logName, shareStateValue, transactionValue } from './inventory.ts'
 import { entryKeyOf } from './kafka-keys.ts'
 
 export type SendRequest = <Request, RequestInput, Response, ResponseInput>(
@@ -74,7 +75,7 @@ export async function queryCoordinator(send: SendRequest, keys: readonly EntryKe
       if (type === 'offset') await queryOffsets(send, chunk, served)
       else if (type === 'transaction') await queryTransactions(send, chunk, served)
       else if (type === 'share partition') await queryShareStates(send, chunk, served)
-      else await queryGroups(send, type, chunk, served)
+      else if (type !== 'group' && type !== 'member') await queryGroups(send, type, chunk, served)
     }
   }
 }
@@ -91,16 +92,18 @@ async function queryOffsets(send: SendRequest, groupIds: readonly string[], { va
 
 async function queryGroups(
   send: SendRequest,
-  protocol: string,
+  protocol: GroupProtocol,
   groupIds: string[],
   { values, rebalancing }: Served
 ): Promise<void> {
-  const includeAuthorizedOperations = false
-  const { groups } = await (protocol === 'classic'
-    ? send(DescribeGroupsApi, 6, { groups: groupIds, includeAuthorizedOperations })
-    : protocol === 'consumer'
-      ? send(ConsumerGroupDescribeApi, 1, { groupIds, includeAuthorizedOperations })
-      : send(ShareGroupDescribeApi, 1, { groupIds, includeAuthorizedOperations }))
+  const request = { groupIds, includeAuthorizedOperations: false }
+  const describe = {
+    classic: () => send(DescribeGroupsApi, 6, { groups: groupIds, includeAuthorizedOperations: false }),
+    consumer: () => send(ConsumerGroupDescribeApi, 1, request),
+    share: () => send(ShareGroupDescribeApi, 1, request),
+    streams: () => send(StreamsGroupDescribeApi, 0, request)
+  }
+  const { groups } = await describe[protocol]()
   for (const group of groups) {
     if (!isFound(group)) continue
     const { groupId: owner, groupState, members } = group

@@ -16,7 +16,6 @@ import { listFiles } from './read-log-dir.ts'
 import type { FoundNode } from './read-node.ts'
 import { retryIfDeleted, scanFile } from './scan-file.ts'
 
-const STREAMS_TYPES = { first: 17, last: 23 }
 /** Kafka 4.0 used these record types to cache topic metadata. Gregor ignores them, as do later versions of Kafka. */
 const OBSOLETE_TYPES = new Set([4, 9])
 
@@ -30,6 +29,8 @@ export async function takeInventory(
   const logs: LogInventory[] = []
   const skipped: (SkippedRecord & { readonly log: FoundLog })[] = []
   const stranded: string[] = []
+  // If streams.version was lowered to 0, neither Kafka nor Gregor describes the streams groups that remain.
+  const hasStreams = (found.image.features.get('streams.version') ?? 0) > 0
   for (const { path, log } of found.dirs.flatMap((dir) => dir.logs.map((each) => ({ path: dir.path, log: each })))) {
     const { topic, topicId = '', partition } = log
     const partitions = found.image.topics.get(topicId)?.partitions ?? []
@@ -53,7 +54,7 @@ export async function takeInventory(
       committedOffset: state.replicas.length === 1 ? endOffset : Math.min(log.highWatermark, endOffset),
       endOffset,
       wasLeader: state.lastLeader === nodeId,
-      entries: byPlace.get(true) ?? []
+      entries: (byPlace.get(true) ?? []).filter(({ protocol }) => hasStreams || protocol !== 'streams')
     })
   }
   if (stranded.length > 0) {
@@ -118,14 +119,12 @@ function reportSkipped(records: readonly (SkippedRecord & { readonly log: FoundL
   const reasonOf = ({ log, key, problem }: (typeof records)[number]): string => {
     if (problem !== undefined) return 'unreadable'
     const type = log.topic === internalTopics.consumerOffsets ? key.readInt16BE() : -1
-    if (type >= STREAMS_TYPES.first && type <= STREAMS_TYPES.last) return 'streams'
     return OBSOLETE_TYPES.has(type) ? 'obsolete' : 'unknown'
   }
   for (const [reason, some] of groupBy(records, reasonOf)) {
     const owners = abbreviatedList([...new Set(some.map(({ key }) => ownerOf(key)))])
     const { log, offset, key, problem } = some[0]!
     const first = `The first is at offset ${offset} of ${log.name}`
-    if (reason === 'streams') findings.note(`Only the offsets of the streams groups ${owners} are migrated`)
     // Kafka also skips record types from later versions, for example after a downgrade.
     if (reason === 'unknown')
       findings.note(

@@ -6,7 +6,7 @@ import { isMoving } from './import-partition.ts'
 /** The last `metadata.version` of Kafka 4.4. */
 const METADATA_VERSION_MAX = 33
 /** Clients and stored records depend on these features. All other features have only one level in Gregor. */
-const imported = ['share.version', 'transaction.version']
+const imported = ['share.version', 'streams.version', 'transaction.version']
 /** The `gregor.version` level that enables partition reassignment. */
 const MOVES_LEVEL = 2
 
@@ -14,11 +14,7 @@ const MOVES_LEVEL = 2
 export function importFeatures(image: KafkaImage, findings: Findings): MetadataRecord[] {
   for (const [name, level] of image.features) {
     const known = features.find((feature) => feature.name === name)
-    if (name === 'streams.version' && level > 0) {
-      findings.note(
-        'Gregor does not support streams groups. Applications with group.protocol=streams must switch to classic; their offsets are kept'
-      )
-    } else if (level > (name === 'metadata.version' ? METADATA_VERSION_MAX : (known?.maxLevel ?? 0))) {
+    if (level > (name === 'metadata.version' ? METADATA_VERSION_MAX : (known?.maxLevel ?? 0))) {
       findings.obstacle(
         `The cluster uses ${name} ${level}, which is newer than Kafka 4.4. Use a newer version of Gregor`
       )

@@ -1,0 +1,330 @@
+// Runs the same applications and tools against Apache Kafka 4.4 and Gregor, and compares the results. The last tests
+// move applications from Kafka to Gregor.
+import { appendFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import kafkajs from 'kafkajs'
+import { ApiVersionsApi } from '@gregor/protocol/messages/api-versions'
+import { startTestCluster, type TestCluster } from '../support/cluster.ts'
+import { compileJava } from '../support/java.ts'
+import { type KafkaBroker, startKafkaBroker } from '../support/kafka-broker.ts'
+import { tryKafkaTool } from '../support/kafka-tools.ts'
+import { fetchOffsets, kafkaClient, withAdmin } from '../support/kafka.ts'
+import { freePorts } from '../support/ports.ts'
+import { startProgram } from '../support/program.ts'
+import { rawClient } from '../support/raw-client.ts'
+import { runOk } from '../support/run.ts'
+import { repository } from '../support/sources.ts'
+import { quickStreamsSettings, StreamsApplication } from '../support/streams-application.ts'
+import { StreamsHost, type StreamsInstance, WAIT_MS } from '../support/streams-host.ts'
+import { until } from '../support/until.ts'
+
+let kafka: KafkaBroker
+let gregor: TestCluster
+let host: StreamsHost
+
+beforeAll(async () => {
+  await compileJava()
+  host = new StreamsHost()
+  const settings = {
+    ...quickStreamsSettings,
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'allow.everyone.if.no.acl.found': 'true',
+    'auto.create.topics.enable': 'false',
+    'group.initial.rebalance.delay.ms': '0',
+    'offsets.topic.num.partitions': '2',
+    'transaction.state.log.num.partitions': '2'
+  }
+  // Kafka ignores admin.port, which Gregor needs when it takes over Kafka's properties file.
+  const [adminPort] = await freePorts(1)
+  await Promise.all([
+    startKafkaBroker({ ...settings, 'admin.port': String(adminPort) }, [], '4.4').then((started) => (kafka = started)),
+    startTestCluster({ brokers: 1, settings }).then((started) => (gregor = started))
+  ])
+}, 240_000)
+afterAll(() => Promise.all([host?.dispose(), kafka?.dispose(), gregor?.dispose()]))
+
+/** Runs `scenario` against both systems at the same time. */
+async function onBoth<Result>(id: string, scenario: (application: StreamsApplication) => Promise<Result>) {
+  const run = (bootstrap: string) => scenario(new StreamsApplication(bootstrap, id))
+  const [onKafka, onGregor] = await Promise.all([run(`127.0.0.1:${kafka.port}`), run(gregor.bootstrap)])
+  if (process.env['DUMP']) appendFileSync('/tmp/sj-dump.txt', `${id}\nK ${JSON.stringify(onKafka, null, 1)}\nG ${JSON.stringify(onGregor, null, 1)}\n`)
+  return { onKafka, onGregor }
+}
+
+async function tool({ bootstrap }: StreamsApplication, name: string, line: string): Promise<string> {
+  const args = ['--bootstrap-server', bootstrap, ...line.split(' ')]
+  const { code, stdout, stderr } = await tryKafkaTool(name, args, { version: '4.4' })
+  return `${stdout}\n${stderr}\nexit code ${code}`
+}
+
+const internalTopicsOf = ({ bootstrap, id }: StreamsApplication): Promise<string[]> =>
+  withAdmin(kafkaClient(bootstrap), async (admin) =>
+    (await admin.listTopics()).filter((name) => name.startsWith(`${id}-`)).toSorted()
+  )
+
+test('Gregor serves the newest version of each API that Kafka serves to clients', async () => {
+  const { onKafka, onGregor } = await onBoth('versions', async ({ bootstrap }) => {
+    const client = await rawClient(Number(bootstrap.split(':')[1]))
+    const request = { clientSoftwareName: 'test', clientSoftwareVersion: '1' }
+    const { apiKeys } = await client.request(ApiVersionsApi, 3, request).finally(() => client.close())
+    return new Map(apiKeys.map(({ apiKey, ...versions }) => [apiKey, versions]))
+  })
+  const missing = [...onKafka.keys()].filter((key) => !onGregor.has(key))
+  expect(missing).toEqual([])
+  const narrower = [...onKafka].filter(([key, { minVersion, maxVersion }]) => {
+    const served = onGregor.get(key)
+    return served !== undefined && (served.minVersion > minVersion || served.maxVersion < maxVersion)
+  })
+  expect(narrower).toEqual([])
+})
+
+test('an application gets internal topics with the same names, sizes and configs, and the same tasks', async () => {
+  const { onKafka, onGregor } = await onBoth('topics', async (application) => {
+    await application.create({ lines: 3, other: 2, counts: 1 })
+    const instance = await application.start(host, 'a', { topology: 'everything', 'topic.retention.bytes': 1e9 })
+    const { active } = await instance.until('it runs', (status) => status.state === 'RUNNING' && status.active.length)
+    const { topology } = await application.reaches('Stable', 1)
+    await instance.close()
+    const names = await internalTopicsOf(application)
+    const topics = await withAdmin(kafkaClient(application.bootstrap), async (admin) => {
+      const { topics: sizes } = await admin.fetchTopicMetadata({ topics: names })
+      const resources = names.map((name) => ({ type: kafkajs.ConfigResourceTypes.TOPIC, name }))
+      const { resources: configs } = await admin.describeConfigs({ resources, includeSynonyms: false })
+      return names.map((name) => ({
+        name,
+        replicas: sizes.find((topic) => topic.name === name)!.partitions.map(({ replicas }) => replicas.length),
+        configs: configs
+          .find(({ resourceName }) => resourceName === name)!
+          .configEntries.filter(({ configSource }) => configSource === kafkajs.ConfigSource.TOPIC_CONFIG)
+          .map(({ configName, configValue }) => `${configName}=${configValue}`)
+          .toSorted()
+      }))
+    })
+    return { active, topics, topology }
+  })
+  expect(new Set(onKafka.topics.map(({ replicas }) => replicas.length))).toEqual(new Set([2, 3, 7]))
+  expect(onGregor).toEqual(onKafka)
+})
+
+describe('an application fails with the same exception as on Kafka', () => {
+  const deny = (application: StreamsApplication, rule: string) =>
+    tool(application, 'org.apache.kafka.tools.AclCommand', `--add --deny-principal User:ANONYMOUS ${rule}`)
+  const cases: [string, string, (application: StreamsApplication) => Promise<StreamsInstance>, RegExp][] = [
+    ['a source topic is missing', 'missing', (application) => application.start(host, 'a'), /missing\.lines/],
+    [
+      'joined topics have different sizes',
+      'uneven',
+      async (application) => (await application.create({ lines: 3, other: 2 })).start(host, 'a', { topology: 'join' }),
+      /uneven\.lines/
+    ],
+    [
+      'a changelog has the wrong size',
+      'resized',
+      async (application) => {
+        const topics = [{ topic: 'resized-counts-changelog', numPartitions: 1 }]
+        await withAdmin(kafkaClient(application.bootstrap), (admin) =>
+          admin.createTopics({ topics, waitForLeaders: false })
+        )
+        return (await application.create()).start(host, 'a')
+      },
+      /resized-counts-changelog/
+    ],
+    [
+      'it may not read its group',
+      'no-group',
+      async (application) => {
+        await deny(await application.create(), '--operation Read --group no-group')
+        return application.start(host, 'a')
+      },
+      /GroupAuthorizationException/
+    ],
+    [
+      'it may not describe a topic',
+      'no-topic',
+      async (application) => {
+        await deny(await application.create(), '--operation Describe --topic no-topic-counts-changelog')
+        return application.start(host, 'a')
+      },
+      /TopicAuthorizationException/
+    ],
+    [
+      'its topology differs from that of the running instances',
+      'differs',
+      async (application) => {
+        const first = await (await application.create({ lines: 1, other: 1, counts: 1 })).start(host, 'a')
+        await application.reaches('Stable', 1)
+        const second = await application.start(host, 'b', { topology: 'count-twice' })
+        await second.failure()
+        await first.close()
+        return second
+      },
+      /topology/
+    ],
+    [
+      'its group has classic members',
+      'classic',
+      async (application) => {
+        const first = await (await application.create()).start(host, 'a', { 'group.protocol': 'classic' })
+        await first.until('it has tasks', ({ active }) => active.length)
+        const second = await application.start(host, 'b')
+        await second.failure()
+        await first.close()
+        return second
+      },
+      /session/
+    ]
+  ]
+
+  test.concurrent.each(cases)('if %s', async (_, id, start, cause) => {
+    const { onKafka, onGregor } = await onBoth(id, async (application) => (await start(application)).failure())
+    const exceptions = (failure: string) => failure.match(/^[\w.]+Exception/gm)
+    expect(exceptions(onGregor)).toEqual(exceptions(onKafka))
+    expect(onGregor).toMatch(cause)
+  })
+})
+
+describe('kafka-streams-groups', () => {
+  const streamsGroups = (application: StreamsApplication, line: string) =>
+    tool(application, 'org.apache.kafka.tools.streams.StreamsGroupCommand', line)
+  const instances: StreamsInstance[] = []
+
+  /** Removes what differs between any two runs: ids, ports, epochs, stack frames and the order of the rows. */
+  const normalized = (output: string): string[] =>
+    output
+      .split('\n')
+      .filter((line) => !/^\s*(?:at |\.\.\. |$)/.test(line))
+      .map((line) =>
+        line
+          .replaceAll(/\b[\da-f-]{36}\b|(?<=\s)[\w-]{22}(?=\s)|127\.0\.0\.1:\d+/g, 'ID')
+          .replaceAll(/\s+/g, ' ')
+          .trim()
+      )
+      .toSorted()
+
+  async function expectSameOutput(line: string, expected: RegExp): Promise<void> {
+    const { onKafka, onGregor } = await onBoth('tool', async (application) => {
+      const output = normalized(await streamsGroups(application, line))
+      return { line, output, topics: await internalTopicsOf(application) }
+    })
+    expect(onGregor).toEqual(onKafka)
+    expect(onGregor.output.join('\n')).toMatch(expected)
+  }
+
+  test('describes the topology of a running application', async () => {
+    const { onGregor } = await onBoth('tool', async (application) => {
+      await (await application.create()).write()
+      // Without transaction markers, the offsets do not depend on the timing of commits.
+      const instance = await application.start(host, 'a', { 'processing.guarantee': 'at_least_once' })
+      instances.push(instance)
+      await application.expectExactCounts(host, instance)
+      await instance.until('it has committed', async () => {
+        const offsets = await streamsGroups(application, '--describe --group tool --offsets')
+        return offsets.match(/^tool .* 0 *$/gm)?.length === 8
+      })
+      return streamsGroups(application, '--describe --group tool --topology')
+    })
+    expect(onGregor).toMatch(/Source: .*tool\.lines[^]*stores: \[counts\][^]*Sink: .*tool\.counts/)
+  })
+
+  test.each([
+    ['--list --state Stable', /^tool Stable$/m],
+    ['--describe --group tool', /tool tool.lines 3 0/],
+    ['--describe --group tool --offsets --verbose', /tool tool.lines 3 5 /],
+    ['--describe --group tool --state', /Stable 1/],
+    ['--describe --group tool --state --verbose', /Stable \d+ \d+ 1/],
+    ['--describe --group tool --members', /ACTIVE: 0:\[0,1,2,3\]/],
+    ['--describe --group tool --members --verbose', /TARGET-ACTIVE: 0:\[0,1,2,3\]/],
+    ['--describe --group unknown', /unknown/],
+    ['--reset-offsets --group tool --all-input-topics --to-earliest --execute', /inactive/],
+    ['--delete-offsets --group tool --input-topic tool.lines', /subscribed/],
+    ['--delete --group tool', /not empty|not EMPTY/i]
+  ])('%s prints the same as on Kafka while the application runs', expectSameOutput)
+
+  describe('after the application has stopped', () => {
+    beforeAll(async () => {
+      await Promise.all(instances.map((instance) => instance.close()))
+      await onBoth('tool', (application) => application.reaches('Empty', 0))
+    })
+
+    const reset = '--reset-offsets --group tool'
+    test.each([
+      ['--list', /^tool$/m],
+      ['--describe --group tool --state', /Empty 0/],
+      [`${reset} --all-input-topics --to-earliest --dry-run`, /tool tool.lines 3 0/],
+      [`${reset} --input-topic tool.lines --shift-by -2 --execute`, /tool tool.lines 3 3/],
+      [`${reset} --input-topic tool.lines:1 --to-offset 1 --execute`, /tool tool.lines 1 1/],
+      [`${reset} --input-topic tool.lines --to-current --export --dry-run`, /tool.lines,1,1/],
+      [`${reset} --input-topic tool.lines --by-duration PT1H --dry-run`, /tool tool.lines 3 0/],
+      [`${reset} --input-topic tool.lines --to-datetime 2020-01-01T00:00:00.000 --dry-run`, /tool tool.lines 3 0/],
+      [`${reset} --input-topic tool.lines --to-latest --delete-internal-topic tool-counts-changelog --execute`, /3 5/],
+      ['--delete-offsets --group tool --input-topic tool.lines:0', /tool.lines 0 Successful/],
+      ['--delete-offsets --group tool --all-input-topics', /tool.lines 1 Successful/],
+      ['--delete --group tool --delete-all-internal-topics', /successful/],
+      ['--describe --group tool --state', /not found|does not exist/]
+    ])('%s prints the same as on Kafka', expectSameOutput)
+  })
+})
+
+describe('an application with group.protocol=streams moves from Kafka to Gregor', () => {
+  const program = join(repository, 'bin/gregor.cjs')
+  const command = async (line: string) => (await runOk(process.execPath, [program, ...line.split(' ')])).stdout
+
+  test('over a link, which copies its offsets and its state', async () => {
+    const application = await new StreamsApplication(`127.0.0.1:${kafka.port}`, 'linked').create()
+    const onKafka = await application.start(host, 'a')
+    await application.write()
+    await application.expectExactCounts(host, onKafka)
+    const source = `--source ${application.bootstrap} --groups linked --no-acls`
+    await command(`link create linked linked* ${source} --bootstrap ${gregor.bootstrap}`)
+    await until(
+      'the offsets of the running group are copied',
+      () =>
+        withAdmin(kafkaClient(gregor.bootstrap), async (admin) => {
+          const [topic] = await fetchOffsets(admin, 'linked', ['linked.lines']).catch(() => [])
+          return topic?.partitions.filter(({ offset }) => offset === '5').length === 4
+        }),
+      WAIT_MS
+    )
+    await onKafka.close()
+    await application.write()
+    await command(`link promote linked --wait 50s --bootstrap ${gregor.bootstrap}`)
+    application.bootstrap = gregor.bootstrap
+    const onGregor = await application.start(host, 'a')
+    await application.write()
+    await application.expectExactCounts(host, onGregor)
+    expect(await onGregor.status()).toMatchObject({ lines: 40 })
+    await onGregor.close()
+  })
+
+  test('with gregor migrate, while its members keep running with their ids and tasks', async () => {
+    const application = await new StreamsApplication(`127.0.0.1:${kafka.port}`, 'migrated').create()
+    await application.configure({ 'num.standby.replicas': 1, 'session.timeout.ms': 60_000 })
+    const [a, b] = await Promise.all([application.start(host, 'a'), application.start(host, 'b')])
+    await application.write()
+    await application.expectExactCounts(host, a)
+    const members = async () =>
+      (await application.reaches('Stable', 2)).members
+        .map(({ memberId, processId, assignment }) => ({ memberId, processId, assignment }))
+        .toSorted((left, right) => left.memberId.localeCompare(right.memberId))
+    const onKafka = await members()
+    await kafka.stop()
+    const migrate = `migrate --from ${kafka.propertiesFile}`
+    await command(migrate)
+    const server = startProgram(process.execPath, [program, 'server', kafka.propertiesFile])
+    try {
+      const isChecked = () => server.lines.some((line) => /migration check (?:passed|FAILED)/.test(line))
+      await until('the migration is checked', isChecked, WAIT_MS)
+      expect(JSON.parse(await command(`${migrate} --json`)).check).toMatchObject({ verdict: 'passed' })
+      await application.write()
+      await application.expectExactCounts(host, a)
+      expect(await members()).toEqual(onKafka)
+      await b.close()
+      await application.write()
+      await application.expectExactCounts(host, a)
+      await a.close()
+    } finally {
+      await server.kill()
+    }
+  })
+})
