@@ -34,7 +34,10 @@ describe('changing the protocol', () => {
   test('a classic group with members refuses, and the error says how long to wait', () => {
     const story = new StreamsStory()
     startClassic(story)
-    expect(story.enter(thread('a'))).toMatchObject({ errorCode: ErrorCode.GROUP_ID_NOT_FOUND, errorMessage: expect.stringContaining('wait for their session timeout (10 s)') })
+    expect(story.enter(thread('a'))).toMatchObject({
+      errorCode: ErrorCode.GROUP_ID_NOT_FOUND,
+      errorMessage: expect.stringContaining('wait for their session timeout (10 s)')
+    })
     story.advance(10_000)
     expect(story.enter(thread('a')).errorCode).toBe(ErrorCode.NONE)
   })
@@ -43,13 +46,19 @@ describe('changing the protocol', () => {
     const story = new StreamsStory()
     story.start(thread('a'))
     expect(story.join().errorCode).toBe(ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
-    expect(new StoryConsumer('c').join(story)).toMatchObject({ errorCode: ErrorCode.GROUP_ID_NOT_FOUND, errorMessage: expect.stringContaining('It is a streams group') })
+    expect(new StoryConsumer('c').join(story)).toMatchObject({
+      errorCode: ErrorCode.GROUP_ID_NOT_FOUND,
+      errorMessage: expect.stringContaining('It is a streams group')
+    })
   })
 
   test('a consumer group refuses a streams member', () => {
     const story = new StreamsStory()
     new StoryConsumer('c').join(story)
-    expect(story.enter(thread('a'))).toMatchObject({ errorCode: ErrorCode.GROUP_ID_NOT_FOUND, errorMessage: expect.stringContaining('It is a consumer group') })
+    expect(story.enter(thread('a'))).toMatchObject({
+      errorCode: ErrorCode.GROUP_ID_NOT_FOUND,
+      errorMessage: expect.stringContaining('It is a consumer group')
+    })
   })
 
   test('if the log rejects a conversion, the group keeps its type', () => {
@@ -75,8 +84,13 @@ describe('changing the topology', () => {
   test('a group with members refuses, and names the difference and the next step', () => {
     const story = new StreamsStory()
     story.start(thread('a'))
-    expect(story.enter(thread('b', { topology: changed }))).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST, errorMessage: expect.stringMatching(/differs .*: .*ubtopology.*Stop all instances/) })
-    expect(story.enter(thread('b', { topology: { ...counting, epoch: 1 } })).errorMessage).toContain('its epoch is 1 instead of 0')
+    expect(story.enter(thread('b', { topology: changed }))).toMatchObject({
+      errorCode: ErrorCode.INVALID_REQUEST,
+      errorMessage: expect.stringMatching(/differs .*: .*ubtopology.*Stop all instances/)
+    })
+    expect(story.enter(thread('b', { topology: { ...counting, epoch: 1 } })).errorMessage).toContain(
+      'its epoch is 1 instead of 0'
+    )
     expect(story.describeStreams().members).toHaveLength(1)
   })
 
@@ -87,7 +101,9 @@ describe('changing the topology', () => {
     const [b] = story.start(thread('b', { topology: changed }))
     expect([b.active, story.offsets()]).toEqual([['0_0', '0_1', '1_0', '1_1'], { 'in-0': 7 }])
     expect(story.reload().describeStreams().topology?.subtopologies).toHaveLength(2)
-    expect(story.history().events.map(({ detail }) => detail)).toContainEqual(expect.stringContaining('the topology changed'))
+    expect(story.history().events.map(({ detail }) => detail)).toContainEqual(
+      expect.stringContaining('the topology changed')
+    )
   })
 })
 
@@ -103,15 +119,17 @@ describe('a log in which two kinds of groups have the same id, without tombstone
     consumer: logOf((story) => new StoryConsumer('c').join(story))
   }
 
-  test.each([['streams', 'classic'], ['streams', 'consumer'], ['classic', 'streams'], ['consumer', 'streams']] as const)(
-    '%s followed by %s: the later one wins, and the earlier one gets tombstones once',
-    (earlier, later) => {
-      const story = new StreamsStory({}, [...logs[earlier], ...logs[later]])
-      expect(story.list()).toMatchObject([{ groupType: later, groupState: 'Stable' }])
-      expect(compacted(story.log)).toEqual(compacted(logs[later]))
-      expect(story.reload().log).toHaveLength(story.log.length)
-    }
-  )
+  test.each([
+    ['streams', 'classic'],
+    ['streams', 'consumer'],
+    ['classic', 'streams'],
+    ['consumer', 'streams']
+  ] as const)('%s followed by %s: the later one wins, and the earlier one gets tombstones once', (earlier, later) => {
+    const story = new StreamsStory({}, [...logs[earlier], ...logs[later]])
+    expect(story.list()).toMatchObject([{ groupType: later, groupState: 'Stable' }])
+    expect(compacted(story.log)).toEqual(compacted(logs[later]))
+    expect(story.reload().log).toHaveLength(story.log.length)
+  })
 
   test('tombstones that the log rejected are written by the next sweep, except for keys that are in use again', () => {
     const story = new StreamsStory({ 'offsets.retention.check.interval.ms': 20_000 })
@@ -125,7 +143,9 @@ describe('a log in which two kinds of groups have the same id, without tombstone
     story.send(thread('a').joinRequest())
     story.commit()
     story.advance(20_000)
-    expect(story.held.flatMap(({ records }) => records)).toMatchObject(Array.from({ length: 3 }, () => ({ member: 'b', value: null })))
+    expect(story.held.flatMap(({ records }) => records)).toMatchObject(
+      Array.from({ length: 3 }, () => ({ member: 'b', value: null }))
+    )
   })
 })
 
@@ -133,8 +153,12 @@ test('a group in the wrong partition is handed over empty, with its topology and
   const story = new StreamsStory()
   story.commitOffsets({ in: [7] })
   story.start(thread('a'))
-  const { response } = story.ask<readonly Misplaced<GroupRecord>[]>((requestId) => ({ type: 'list-misplaced', requestId, isMisplaced: () => true }))
-  const adopted = story.reload(response![0]!.records)
+  const { response } = story.ask<readonly Misplaced<GroupRecord>[] | number>((requestId) => ({
+    type: 'list-misplaced',
+    requestId,
+    isMisplaced: () => true
+  }))
+  const adopted = story.reload((response as readonly Misplaced<GroupRecord>[])[0]!.records)
   expect(adopted.describeStreams()).toMatchObject({ groupState: 'Empty', topology: { epoch: 0 } })
   expect([adopted.start(thread('a'))[0].active.length, adopted.offsets()]).toEqual([2, { 'in-0': 7 }])
 })
