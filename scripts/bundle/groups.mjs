@@ -33,7 +33,9 @@ export const groups = [
   // The Parquet, CSV and schema libraries are excluded, so that only the commands that need them load them.
   {
     name: 'operator',
-    test: compiled('(?:cli|client|admin)/(?!program/|index|commands/(?:export|csv|schemas|sql)/|io/sql-)')
+    test: compiled(
+      '(?:cli|client|admin)/(?!program/|index|commands/(?:export/|csv/|schemas/|sql/|connectors/json-config)|io/sql-)'
+    )
   },
   // The code of a node, excluding gRPC, LevelDB and Prometheus. In-process test clusters need only this chunk, so they
   // load in half the time.

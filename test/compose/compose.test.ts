@@ -73,9 +73,7 @@ describe('docker-compose up', () => {
     await shell(2, create('copy', 'connector.class=file-sink directory=out topics=numbers file.max.records=1'))
     const copies = () => shell(3, "find out -name '*.json*' ! -name '.*' -exec cat {} +")
     await until('both records are in files', async () => (await copies()).trim().split('\n').length === 2, 60_000)
-    expect(await shell(3, "gregor sql --format csv 'SELECT sum(n::INT) AS total FROM numbers'")).toMatch(
-      /^total\s+42\s*$/
-    )
+    expect(await shell(3, "gregor sql --csv 'SELECT sum(n::INT) AS total FROM numbers'")).toMatch(/^total\s+42\s*$/)
   }, 180_000)
 })
 

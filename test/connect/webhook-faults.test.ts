@@ -27,7 +27,7 @@ test(
     /** A request may be repeated, so only the first arrival of each id counts. */
     const ids = new Set<unknown>()
     const arrived = new Map<unknown, number[]>()
-    /** The receiver starts each fault when this many webhooks have arrived, so that requests are under way. */
+    /** The receiver starts each fault when this many webhooks have arrived, so that requests are in progress. */
     const triggers = new Map<number, () => void>()
     let requests = 0
     let isDown = false

@@ -21,6 +21,8 @@ const topic = 'watched'
 const onlySecured = /gregor_certificate_days_left|failed_authentication|quota_throttle_time/
 /** See shared-job.test.ts. */
 const onlyOnSharedHosts = /^gregor_host_broker_up$/
+/** This series needs a Postgres source. test/connect/slot-runbook.test.ts checks it. */
+const onlyWithPostgres = /gregor_connector_slot_retained_bytes/
 
 let bucket: ForbiddenBucket
 let cluster: TestCluster
@@ -181,7 +183,7 @@ describe('a healthy cluster', () => {
       // The rule for ISR flapping ignores a cluster that has just started, so only its inputs can be checked.
       const whole = name === 'GregorIsrFlapping' ? [] : [/^([\s\S]*) (?:==|>|<) [\d.]+$/.exec(query)![1]!]
       for (const expression of [...whole, ...(query.match(/\b(?:kafka|gregor|process)_\w+/g) ?? [])]) {
-        if (onlyOnSharedHosts.test(expression)) continue
+        if (onlyOnSharedHosts.test(expression) || onlyWithPostgres.test(expression)) continue
         await until(
           `${name}: ${expression}`,
           async () => (await prometheus.query(expression)).length > 0,

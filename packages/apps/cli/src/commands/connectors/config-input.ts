@@ -3,17 +3,11 @@ import { buffer } from 'node:stream/consumers'
 import { printable } from '@gregor/base/format'
 import { InvalidInputError, inUtf8 } from '@gregor/client'
 import { parseProperties } from '@gregor/config'
-import { isJsonObject, type Json, JsonNumber, parseJson } from '@gregor/schemas'
 import { CommandError } from '../../errors.ts'
 import type { TerminalSession } from '../../terminal-session.ts'
+import type { ConfigInput } from './json-config.ts'
 
 type Input = Pick<TerminalSession, 'input' | 'remark'>
-
-export interface ConfigInput {
-  /** Includes `name` if the arguments or the file contain one. */
-  readonly config: Readonly<Record<string, string>>
-  readonly initialState?: string | undefined
-}
 
 /** The arguments are an optional name and then `key=value` pairs. They override the file. */
 export async function readConfigInput(session: Input, words: readonly string[], file?: string): Promise<ConfigInput> {
@@ -42,37 +36,15 @@ export async function readText(session: Input, file: string): Promise<{ text: st
 
 async function readConfigFile(session: Input, file: string): Promise<ConfigInput> {
   const { text, source } = await readText(session, file)
-  if (/^\s*[[{]/.test(text) || /\.json$/i.test(file)) return configInJson(text, source)
+  if (/^\s*[[{]/.test(text) || /\.json$/i.test(file)) {
+    // The import is lazy, so that other commands do not load the schema library.
+    const { configInJson } = await import('./json-config.ts')
+    return configInJson(text, source)
+  }
   const config = new Map<string, string>()
   for (const { key, value, line } of parseProperties(text)) {
     if (config.has(key)) session.remark(printable(`warning: line ${line} of ${source} replaces an earlier ${key}`))
     config.set(key, value)
   }
   return { config: Object.fromEntries(config) }
-}
-
-/** These fields accompany `config` in a request to create a connector, or in a saved description of one. */
-const outerFields = new Set(['name', 'config', 'initial_state', 'tasks', 'type', 'status', 'topics'])
-
-function configInJson(text: string, source: string): ConfigInput {
-  const parsed = parseJson(text)
-  if (!parsed.ok) throw new CommandError(`${source} is not valid JSON: ${parsed.error}`)
-  const outer = parsed.value
-  if (!isJsonObject(outer)) throw new CommandError(`${source} must contain one JSON object`)
-  const textOf = (key: string, value: Json): string => {
-    if (value instanceof JsonNumber) return value.text
-    if (typeof value === 'string' || typeof value === 'boolean') return String(value)
-    throw new CommandError(printable(`${key} in ${source} must be a string; separate the items of a list with commas`))
-  }
-  const entriesOf = (entries: Iterable<readonly [string, Json]>): Record<string, string> =>
-    Object.fromEntries(Array.from(entries, ([key, value]) => [key, textOf(key, value)]))
-  const inner = outer.get('config')
-  if (!isJsonObject(inner)) return { config: entriesOf(outer) }
-  const stray = [...outer].find(([key, value]) => !outerFields.has(key) || (key === 'topics' && !Array.isArray(value)))
-  if (stray !== undefined) throw new CommandError(printable(`${stray[0]} in ${source} must be inside "config"`))
-  const config = entriesOf(inner)
-  const { name, initial_state } = entriesOf([...outer].filter(([key]) => key === 'name' || key === 'initial_state'))
-  if (name !== undefined && (config['name'] ?? name) !== name)
-    throw new CommandError(printable(`${source} has two different names, ${name} and ${config['name']}`))
-  return { config: { ...config, ...(name !== undefined && { name }) }, initialState: initial_state }
 }

@@ -15,7 +15,7 @@ interface Target {
 }
 
 /** Debezium puts these values in a schema for defaults such as `gen_random_uuid()` and `now()`. */
-const COMPUTED_DEFAULT = /^(?:0{8}-[0-]{27}|1970-01-01[T0:.Z]*)$/
+const COMPUTED_DEFAULT = /^(?:0{8}-[0-]{27}|1970-01-01[0:.TZ]*)$/
 
 export function missingTableMessage(name: TableName, { flavor }: Settings): string {
   const setting = flavor === 'debezium' ? 'schema.evolution=basic' : 'auto.create=true'

@@ -1,3 +1,4 @@
+import { addressText } from '@gregor/base'
 import type { Config, Problem } from '../../kit/index.ts'
 import { filterLevels } from './keys.ts'
 
@@ -19,7 +20,7 @@ export function slotClaimOf(config: Config): { key: string; what: string } | und
     .replace(/^localhost$/, '127.0.0.1')
   return {
     key: 'slot.name',
-    what: `replication slot ${slotNameOf(config)} on ${host}:${config.number('database.port')}`
+    what: `replication slot ${slotNameOf(config)} on ${addressText({ host, port: config.number('database.port') })}`
   }
 }
 
