@@ -52,6 +52,10 @@ export class StreamsThread {
     return taskNames(this.#tasks.standbyTasks)
   }
 
+  get warmup(): string[] {
+    return taskNames(this.#tasks.warmupTasks)
+  }
+
   joinRequest(fields: HeartbeatFields = {}): StreamsGroupHeartbeatRequest {
     this.epoch = 0
     this.#tasks = NO_TASKS

@@ -18,13 +18,17 @@ export function reconcileTasks(heartbeat: Heartbeat, target: MemberTarget): Stre
   // If a member does not list its tasks, assume that it still holds them.
   const holdsAny = (tasks: Tasks): boolean => hasTasks(tasks) && (owned === null || overlap(owned, tasks))
   if (current.state === TaskState.unrevoked && holdsAny(current.pendingRevocation)) return current
-  const kept = byRole(intersect, current.assigned, target.tasks)
+  // A warm-up stays until its active task is free, and then changes its role in one step. If it were revoked first, the
+  // client would close the task and lose the contents of its in-memory stores.
+  const wanted = { ...target.tasks, warmup: union(target.tasks.warmup, target.tasks.active) }
+  const kept = byRole(intersect, current.assigned, wanted)
   const pendingRevocation = byRole(subtract, current.assigned, kept)
   if (holdsAny(pendingRevocation)) {
     const activeSince = epochsOf(current.assigned.active, current, target.epoch)
     return { ...current, state: TaskState.unrevoked, assigned: kept, pendingRevocation, activeSince }
   }
-  const assigned = byRole(union, kept, freeTasks(heartbeat, byRole(subtract, target.tasks, kept)))
+  const held = byRole(union, kept, freeTasks(heartbeat, byRole(subtract, target.tasks, kept)))
+  const assigned = { ...held, warmup: without(held.warmup, held.active) }
   const state = sameTasks(assigned, target.tasks) ? TaskState.stable : TaskState.unreleased
   const isSameEpoch = current.memberEpoch === target.epoch
   if (isSameEpoch && state === current.state && sameTasks(assigned, current.assigned)) return current

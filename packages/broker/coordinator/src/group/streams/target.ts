@@ -1,8 +1,10 @@
 import { intersect } from '../consumer/assignment.ts'
+import { MemberEpoch } from '../consumer/heartbeat-checks.ts'
 import type { GroupContext } from '../context.ts'
 import type { Heartbeat } from './admit.ts'
 import { assignSticky } from './assignors/sticky.ts'
-import { NO_TASKS, sameTasks, type Tasks } from './assignors/tasks.ts'
+import { NO_TASKS, sameTasks, type Tasks, type TaskSet } from './assignors/tasks.ts'
+import { isHandoverDue } from './assignors/warmups.ts'
 import { ASSIGNOR_NAME, assignmentConfigsOf, samePairs } from './config.ts'
 import { samePlacement, sameStreamsMember } from './members.ts'
 import { NOT_VALIDATED } from './records.ts'
@@ -20,7 +22,7 @@ export interface MemberTarget {
 /** Bumps the group epoch and computes a new target assignment if necessary. Returns this member's target. */
 export function updateTarget(context: GroupContext, heartbeat: Heartbeat): MemberTarget {
   const { group, formerId } = heartbeat
-  const epoch = updateEpoch(heartbeat)
+  const epoch = updateEpoch(context, heartbeat)
   const stored = { epoch: group.header.assignmentEpoch, tasks: group.target.get(formerId) ?? NO_TASKS }
   if (epoch <= stored.epoch) return stored
   const delay = delayOf(context, heartbeat)
@@ -28,7 +30,7 @@ export function updateTarget(context: GroupContext, heartbeat: Heartbeat): Membe
 }
 
 /** Returns the group epoch, after bumping it if any input of the assignor has changed. */
-function updateEpoch(heartbeat: Heartbeat): number {
+function updateEpoch(context: GroupContext, heartbeat: Heartbeat): number {
   const { group, checked, config, records } = heartbeat
   const { header } = group
   const { metadataHash, problem, topology } = checked
@@ -38,10 +40,33 @@ function updateEpoch(heartbeat: Heartbeat): number {
     memberNeedsAssignment(heartbeat) ||
     metadataHash !== header.metadataHash ||
     validatedTopologyEpoch !== header.validatedTopologyEpoch ||
-    !samePairs(lastAssignmentConfigs, header.lastAssignmentConfigs ?? [])
+    !samePairs(lastAssignmentConfigs, header.lastAssignmentConfigs ?? []) ||
+    hasWarmedUp(context, heartbeat)
   if (!hasChanged) return header.epoch
   records.push(nextEpochRecord(group, { metadataHash, validatedTopologyEpoch, lastAssignmentConfigs }))
   return header.epoch + 1
+}
+
+/** If a new target is already pending, it will hand the task over, and the epoch does not need another bump. */
+function hasWarmedUp(context: GroupContext, { group, memberId, config }: Heartbeat): boolean {
+  const { epoch, assignmentEpoch } = group.header
+  const { warmup } = group.target.get(memberId) ?? NO_TASKS
+  const reports = offsetsOf(context, group.groupId, memberId)
+  return epoch === assignmentEpoch && isHandoverDue(warmup, reports, config['streams.acceptable.recovery.lag'])
+}
+
+/** A member that this coordinator has not heard from yet is assumed to be able to report its lag. */
+function offsetsOf(context: GroupContext, groupId: string, memberId: string) {
+  const report = context.streamsSoftStateOf(groupId).reports.get(memberId)
+  const endOffsets = report?.version === 0 ? undefined : (report?.taskEndOffsets ?? [])
+  return { offsets: report?.taskOffsets ?? [], endOffsets }
+}
+
+/** A member that is joining or has stopped runs nothing, whatever it is assigned. */
+function runningTasksOf({ group, memberId, isJoin }: Heartbeat, id: string): TaskSet {
+  const { memberEpoch, assigned } = group.currentOf(id)
+  const isIdle = id === memberId ? isJoin : memberEpoch === MemberEpoch.leavingTemporarily
+  return (isIdle ? NO_TASKS : assigned).active
 }
 
 /**
@@ -75,7 +100,6 @@ function delayOf(context: GroupContext, { group, config }: Heartbeat): MemberTar
 function assign(context: GroupContext, heartbeat: Heartbeat, epoch: number): Tasks {
   const { group, memberId, formerId, member, checked, config, records } = heartbeat
   const { groupId } = group
-  const { reports } = context.streamsSoftStateOf(groupId)
   const all = new Map(group.members.entries())
   all.delete(formerId)
   all.set(memberId, member)
@@ -84,12 +108,17 @@ function assign(context: GroupContext, heartbeat: Heartbeat, epoch: number): Tas
     processId,
     tags: clientTags,
     previous: group.target.get(id === memberId ? formerId : id) ?? NO_TASKS,
-    offsets: reports.get(id)?.taskOffsets ?? []
+    running: runningTasksOf(heartbeat, id),
+    ...offsetsOf(context, groupId, id)
   }))
   const subtopologies = checked.problem === undefined ? checked.subtopologies : undefined
   const standbyReplicas = config['streams.num.standby.replicas']
   const rackAwareTags = config['streams.rack.aware.assignment.tags']
-  const result = subtopologies && assignSticky({ members, subtopologies, standbyReplicas, rackAwareTags })
+  const warmups = {
+    replicas: config['streams.num.warmup.replicas'],
+    acceptableLag: config['streams.acceptable.recovery.lag']
+  }
+  const result = subtopologies && assignSticky({ members, subtopologies, standbyReplicas, rackAwareTags, warmups })
   const tasksOf = (id: string): Tasks => result?.assignments.get(id) ?? NO_TASKS
   for (const { memberId: id, previous } of members) {
     if (!sameTasks(previous, tasksOf(id)))

@@ -1,0 +1,59 @@
+import { describe, expect, test } from '@jest/globals'
+import { StreamsStory, thread } from '../../support/streams-story.ts'
+
+const behindBy = (lag: number) => ({
+  taskOffsets: [{ subtopologyId: '0', partition: 1, offset: 50_000 - lag }],
+  taskEndOffsets: [{ subtopologyId: '0', partition: 1, offset: 50_000 }]
+})
+
+/** Member a runs both tasks, and member b has just joined. */
+function scaledOut(version = 1) {
+  const story = new StreamsStory({ 'group.streams.num.warmup.replicas': 2 })
+  const [a] = story.start(thread('a'))
+  const b = thread('b')
+  story.enter(b, {}, version)
+  story.beat(a)
+  return { story, a, b }
+}
+
+describe('a stateful task that moves to another process', () => {
+  test('keeps running until its warm-up has caught up, and the warm-up becomes active without being revoked', () => {
+    const { story, a, b } = scaledOut()
+    story.beat(b, behindBy(10_001))
+    story.settle(a, b)
+    expect([a.active, b.active, b.warmup]).toEqual([['0_0', '0_1'], [], ['0_1']])
+    const { groupEpoch } = story.describeStreams()
+    story.beat(b, behindBy(10_000))
+    story.beat(a)
+    story.beat(b)
+    expect([a.active, b.active, b.warmup]).toEqual([['0_0'], [], ['0_1']])
+    story.beat(a)
+    story.beat(b)
+    expect([b.active, b.warmup]).toEqual([['0_1'], []])
+    story.settle(a, b)
+    expect(story.describeStreams().groupEpoch).toBe(groupEpoch + 1)
+  })
+
+  test('is handed over by a new coordinator, which first keeps the warm-up through a rebalance', () => {
+    const { story: before, a, b } = scaledOut()
+    const story = before.reload()
+    story.beat(a, { rackId: 'moved' })
+    story.settle(a, b)
+    expect(b.warmup).toEqual(['0_1'])
+    story.beat(b, behindBy(0))
+    story.settle(a, b)
+    expect([a.active, b.active]).toEqual([['0_0'], ['0_1']])
+  })
+
+  test('moves at once if the new owner uses version 0, which cannot report its lag', () => {
+    const { a, b } = scaledOut(0)
+    expect([a.active, b.warmup]).toEqual([['0_0'], []])
+  })
+
+  test('moves at once if its owner leaves during the warm-up', () => {
+    const { story, a, b } = scaledOut()
+    story.beat(a, { memberEpoch: -1 })
+    story.beat(b)
+    expect([b.active, b.warmup]).toEqual([['0_0', '0_1'], []])
+  })
+})
