@@ -37,6 +37,8 @@ const expected: readonly (readonly [command: string, code: number, says: RegExp]
   [`${tools}.FeatureCommand @ upgrade --feature share.version=2`, 0, /^share\.version was upgraded to 2/m],
   [`${tools}.FeatureCommand @ upgrade --release-version 4.3`, 1, /share\.version.*nothing to upgrade/],
   [`${tools}.FeatureCommand @ upgrade --metadata 4.3-IV0`, 0, /^metadata\.version was upgraded to 30/m],
+  [`${tools}.FeatureCommand @ disable --feature streams.version`, 0, /^streams\.version was disabled/m],
+  [`${tools}.FeatureCommand @ upgrade --feature streams.version=1`, 0, /^streams\.version was upgraded to 1/m],
   [`${tools}.FeatureCommand @ version-mapping`, 0, /^metadata\.version=30/m],
   [`${tools}.MetadataQuorumCommand @ describe --status`, 0, /^LeaderId: +[123]$/m],
   [`${tools}.TransactionsCommand @ list`, 0, /^TransactionalId/m],

@@ -24,25 +24,39 @@ interface Codec {
 }
 
 const coordinators: readonly { topic: string; prefix: string; codec: Codec; types: number }[] = [
-  { topic: '__consumer_offsets', prefix: 'group', codec: groupRecordCodec, types: 15 },
+  { topic: '__consumer_offsets', prefix: 'group', codec: groupRecordCodec, types: 21 },
   { topic: '__transaction_state', prefix: 'transaction', codec: transactionRecordCodec, types: 1 },
   { topic: '__share_group_state', prefix: 'share', codec: shareStateCodec, types: 2 }
 ]
 
-/** Matches the record types used by streams groups, as well as a cache record that only Kafka 4.0 writes. */
-const ignoredTypes = /^(?:Streams|ConsumerGroupPartitionMetadata)/
+/** Matches a cache record that only Kafka 4.0 writes. */
+const ignoredTypes = /^ConsumerGroupPartitionMetadata/
 
 /** Gregor ignores these fields when it reads them, and it never writes them. */
 const droppedFields = new Set(['assignmentEpochs', 'assignmentTimestamp', 'nextProducerEpoch'])
+const droppedStreamsFields = /DescriptionTopologyEpoch$/
 
 function kept(schema: Schema, fields: Fields): Fields {
   // The members of a share group are always stable.
   const isDropped = (name: string): boolean =>
-    droppedFields.has(name) || (name === 'state' && schema.name.startsWith('ShareGroup'))
+    schema.name.startsWith('Streams')
+      ? droppedStreamsFields.test(name)
+      : droppedFields.has(name) || (name === 'state' && schema.name.startsWith('ShareGroup'))
   const json = JSON.stringify(fields, (name, value: unknown) =>
     isDropped(name) ? undefined : name === 'transactionPartitions' ? (value ?? []) : value
   )
   return JSON.parse(json) as Fields
+}
+
+/** In a streams group, each active task has one assignment epoch, and the tasks in other roles have none. */
+function withTaskEpochs(fields: Fields): Fields {
+  for (const [name, lists] of Object.entries(fields).filter(([key]) => key.includes('Tasks')))
+    for (const list of lists as Fields[])
+      if ('assignmentEpochs' in list)
+        list['assignmentEpochs'] = name.startsWith('active')
+          ? (list['partitions'] as number[]).map((partition) => partition + 1)
+          : null
+  return fields
 }
 
 const prefixed = (prefix: number, bytes: Buffer): Buffer => Buffer.concat([Buffer.from([0, prefix]), bytes])
@@ -62,7 +76,10 @@ describe.each(kafkaVersions)('Kafka %s', (kafkaVersion) => {
 
       async function roundTrip(schema: Schema, version: number): Promise<void> {
         const keySchema = named(schema.name.replace(/Value$/, 'Key'))
-        const [keyFields, fields] = [randomFields(keySchema, 0, random), randomFields(schema, version, random)]
+        const [keyFields, fields] = [
+          randomFields(keySchema, 0, random),
+          withTaskEpochs(randomFields(schema, version, random))
+        ]
         const [keyBody, body] = await Promise.all([
           kafka.write(classOf(keySchema.name), 0, keyFields),
           kafka.write(classOf(schema.name), version, fields)

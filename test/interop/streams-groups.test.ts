@@ -14,7 +14,10 @@ beforeAll(async () => {
   await compileJava()
   host = new StreamsHost()
   const classic = { 'group.min.session.timeout.ms': '1000', 'group.initial.rebalance.delay.ms': '0' }
-  cluster = await startTestCluster({ brokers: 1, settings: { ...quickStreamsSettings, ...classic } })
+  cluster = await startTestCluster({
+    brokers: 1,
+    settings: { ...quickStreamsSettings, ...classic, 'group.streams.num.warmup.replicas': '0' }
+  })
 })
 afterAll(() => Promise.all([host?.dispose(), cluster?.dispose()]))
 
@@ -64,10 +67,12 @@ test.concurrent('standbys are placed in another zone than their active tasks', a
   await closeAll(...instances)
 })
 
+const warmups = { 'num.warmup.replicas': 2, 'task.offset.interval.ms': 60_000 }
+
 test.concurrent('a new instance warms up a task before it takes the task over', async () => {
   const application = await create('warm-ups')
   const acceptableLag = 50
-  await application.configure({ 'acceptable.recovery.lag': acceptableLag })
+  await application.configure({ ...warmups, 'acceptable.recovery.lag': acceptableLag })
   const a = await application.start(host, 'a')
   await application.write(2000)
   await application.expectExactCounts(host, a)
@@ -78,6 +83,17 @@ test.concurrent('a new instance warms up a task before it takes the task over', 
   expect(restored).toBeLessThanOrEqual(acceptableLag * stateful(active).length)
   await application.write()
   await application.expectExactCounts(host, b)
+  await closeAll(a, b)
+})
+
+test.concurrent('a warm-up also ends if the client cannot know its lag, because the changelog is empty', async () => {
+  const application = await create('idle')
+  await application.configure(warmups)
+  const a = await application.start(host, 'a')
+  await runs(a, 2 * PARTITIONS)
+  const b = await application.start(host, 'b')
+  const { standby } = await b.until('it warms up', (status) => status.standby.length === 2)
+  expect(stateful((await runs(b, PARTITIONS)).active)).toEqual(standby)
   await closeAll(a, b)
 })
 

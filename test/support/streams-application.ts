@@ -18,6 +18,9 @@ export const quickStreamsSettings = {
   'group.streams.task.offset.interval.ms': '500'
 }
 
+/** The slow tests run only if STREAMS_LONG is set. */
+export const isLongRun = process.env['STREAMS_LONG'] !== undefined
+
 export const PARTITIONS = 4
 export const vocabulary = ['ant', 'bee', 'cat', 'dog', 'eel', 'fox', 'gnu', 'hen', 'ibis', 'jay']
 const GROUP_RESOURCE = 32

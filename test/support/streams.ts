@@ -1,5 +1,12 @@
 import { ErrorCode } from '@gregor/protocol'
-import type { StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse, Subtopology, TaskIds, TopicInfo, Topology } from '@gregor/protocol/messages/streams-group-heartbeat'
+import type {
+  StreamsGroupHeartbeatRequest,
+  StreamsGroupHeartbeatResponse,
+  Subtopology,
+  TaskIds,
+  TopicInfo,
+  Topology
+} from '@gregor/protocol/messages/streams-group-heartbeat'
 
 export const internalTopic = (name: string, rest: Partial<TopicInfo> = {}): TopicInfo => ({
   name,

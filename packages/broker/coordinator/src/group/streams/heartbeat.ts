@@ -8,6 +8,7 @@ import type { StreamsHeartbeatInput } from './inputs.ts'
 import { dropMember, leaveStreamsGroup } from './leave.ts'
 import { sameStreamsMember } from './members.ts'
 import { reconcileTasks } from './reconcile.ts'
+import { updateReport } from './reports.ts'
 import { heartbeatResult } from './respond.ts'
 import { failedHeartbeat, whenStored } from './responses.ts'
 import { updateTarget } from './target.ts'
@@ -24,6 +25,7 @@ export function streamsHeartbeat(context: GroupContext, input: StreamsHeartbeatI
   updateTopology(context, heartbeat)
   updateMember(context, heartbeat)
   updateSoftState(context, heartbeat)
+  updateReport(context, heartbeat)
   const target = updateTarget(context, heartbeat)
   const current = reconcileTasks(heartbeat, target)
   if (current !== group.current.get(memberId)) cancelRebalanceTimer(context, groupId, memberId)
@@ -87,7 +89,7 @@ function updateMember(context: GroupContext, { group, memberId, formerId, member
 }
 
 function updateSoftState(context: GroupContext, { group, memberId, config, isJoin, input }: Heartbeat): void {
-  const { request, version } = input
+  const { request } = input
   const soft = context.streamsSoftStateOf(group.groupId)
   if (group.members.size === 0)
     soft.delayedUntilMs = context.now.monotonicMs + config['streams.initial.rebalance.delay.ms']
@@ -103,10 +105,4 @@ function updateSoftState(context: GroupContext, { group, memberId, config, isJoi
   }
   if (request.shutdownApplication) soft.shutdownBy ??= memberId
   soft.sessions.extend(context, memberId, config['streams.session.timeout.ms'])
-  const before = isJoin ? undefined : soft.reports.get(memberId)
-  soft.reports.set(memberId, {
-    version,
-    taskOffsets: request.taskOffsets ?? before?.taskOffsets ?? [],
-    taskEndOffsets: request.taskEndOffsets ?? before?.taskEndOffsets ?? []
-  })
 }

@@ -46,7 +46,9 @@ export function heartbeatResult(
     memberId,
     memberEpoch: current.memberEpoch,
     heartbeatIntervalMs: intervalMs(heartbeat, progress),
-    taskOffsetIntervalMs: config['streams.task.offset.interval.ms'],
+    // The progress of a warm-up decides its handover, so it is reported with every heartbeat.
+    taskOffsetIntervalMs:
+      current.assigned.warmup.size > 0 ? INTERVAL_MS_MIN : config['streams.task.offset.interval.ms'],
     acceptableRecoveryLag: config['streams.acceptable.recovery.lag'],
     status: statusesOf(context, heartbeat, progress),
     ...(needsTasks(heartbeat, current) && listsOfRoles(current.assigned)),

@@ -12,6 +12,16 @@ export interface MemberReport {
   readonly version: number
   readonly taskOffsets: TaskOffsets
   readonly taskEndOffsets: TaskOffsets
+  /** The warm-up tasks whose end offsets the member does not know, by task key. */
+  readonly progress: ReadonlyMap<string, WarmupProgress>
+}
+
+/** The times are on the monotonic clock. */
+export interface WarmupProgress {
+  readonly startMs: number
+  readonly sampledMs: number
+  readonly offset: number
+  readonly isCaughtUp: boolean
 }
 
 /** The result of checking a topology against the cluster's topics. */

@@ -8,6 +8,7 @@ import { isHandoverDue } from './assignors/warmups.ts'
 import { ASSIGNOR_NAME, assignmentConfigsOf, samePairs } from './config.ts'
 import { samePlacement, sameStreamsMember } from './members.ts'
 import { NOT_VALIDATED } from './records.ts'
+import { reportedOffsets } from './reports.ts'
 import { nextEpochRecord } from './streams-group.ts'
 import { inAnyRole } from './task-sets.ts'
 
@@ -51,15 +52,8 @@ function updateEpoch(context: GroupContext, heartbeat: Heartbeat): number {
 function hasWarmedUp(context: GroupContext, { group, memberId, config }: Heartbeat): boolean {
   const { epoch, assignmentEpoch } = group.header
   const { warmup } = group.target.get(memberId) ?? NO_TASKS
-  const reports = offsetsOf(context, group.groupId, memberId)
+  const reports = reportedOffsets(context, group.groupId, memberId)
   return epoch === assignmentEpoch && isHandoverDue(warmup, reports, config['streams.acceptable.recovery.lag'])
-}
-
-/** A member that this coordinator has not heard from yet is assumed to be able to report its lag. */
-function offsetsOf(context: GroupContext, groupId: string, memberId: string) {
-  const report = context.streamsSoftStateOf(groupId).reports.get(memberId)
-  const endOffsets = report?.version === 0 ? undefined : (report?.taskEndOffsets ?? [])
-  return { offsets: report?.taskOffsets ?? [], endOffsets }
 }
 
 /** A member that is joining or has stopped runs nothing, whatever it is assigned. */
@@ -109,7 +103,7 @@ function assign(context: GroupContext, heartbeat: Heartbeat, epoch: number): Tas
     tags: clientTags,
     previous: group.target.get(id === memberId ? formerId : id) ?? NO_TASKS,
     running: runningTasksOf(heartbeat, id),
-    ...offsetsOf(context, groupId, id)
+    ...reportedOffsets(context, groupId, id)
   }))
   const subtopologies = checked.problem === undefined ? checked.subtopologies : undefined
   const standbyReplicas = config['streams.num.standby.replicas']

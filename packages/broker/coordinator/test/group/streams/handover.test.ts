@@ -45,6 +45,23 @@ describe('a stateful task that moves to another process', () => {
     expect([a.active, b.active]).toEqual([['0_0'], ['0_1']])
   })
 
+  test.each([
+    ['stand still', 0, 10],
+    ['keep growing quickly', 10_001, 600]
+  ])('is handed over although its end offset stays unknown, if its offsets %s', (_, step, seconds) => {
+    const { story, a, b } = scaledOut()
+    const taskEndOffsets = [{ subtopologyId: '0', partition: 1, offset: 2 ** 63 }]
+    for (let second = 0; second <= seconds; second += 10) {
+      expect(a.active).toEqual(['0_0', '0_1'])
+      const taskOffsets = [{ subtopologyId: '0', partition: 1, offset: (step * second) / 10 }]
+      expect(story.beat(b, { taskOffsets, taskEndOffsets }).taskOffsetIntervalMs).toBeLessThan(1000)
+      story.settle(a, b)
+      story.advance(10_000)
+    }
+    expect([a.active, b.active]).toEqual([['0_0'], ['0_1']])
+    expect(story.beat(b).taskOffsetIntervalMs).toBe(60_000)
+  })
+
   test('moves at once if the new owner uses version 0, which cannot report its lag', () => {
     const { a, b } = scaledOut(0)
     expect([a.active, b.warmup]).toEqual([['0_0'], []])

@@ -28,3 +28,6 @@ export const sameTasks = (left: Tasks, right: Tasks): boolean =>
 
 /** Clients send a negative number or the largest int64 if they do not know an offset. */
 export const isKnownOffset = (offset: number): boolean => offset >= 0 && offset <= Number.MAX_SAFE_INTEGER
+
+export const offsetIn = (list: TaskOffsets, subtopologyId: string, partition: number): number | undefined =>
+  list.find((entry) => entry.partition === partition && entry.subtopologyId === subtopologyId)?.offset

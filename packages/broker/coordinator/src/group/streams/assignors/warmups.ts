@@ -1,5 +1,5 @@
 import type { Model, StickyMember, Task, Thread, WarmupSettings } from './model.ts'
-import { isKnownOffset, type TaskOffsets, type TaskSet } from './tasks.ts'
+import { isKnownOffset, offsetIn, type TaskSet } from './tasks.ts'
 
 type Reports = Pick<StickyMember, 'offsets' | 'endOffsets'>
 
@@ -52,10 +52,8 @@ function copiesWhileWaiting({ runner, warmup, formerStandbys, copies }: Task): T
 
 /** Returns Infinity if the member has not reported both offsets of the task. */
 function lagOf({ offsets, endOffsets = [] }: Reports, subtopologyId: string, partition: number): number {
-  const offsetIn = (list: TaskOffsets): number =>
-    list.find((entry) => entry.partition === partition && entry.subtopologyId === subtopologyId)?.offset ?? -1
-  const endOffset = offsetIn(endOffsets)
+  const endOffset = offsetIn(endOffsets, subtopologyId, partition) ?? -1
   if (!isKnownOffset(endOffset)) return Infinity
-  const offset = offsetIn(offsets)
+  const offset = offsetIn(offsets, subtopologyId, partition) ?? -1
   return isKnownOffset(offset) ? endOffset - offset : Infinity
 }
