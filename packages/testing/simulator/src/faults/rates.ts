@@ -32,7 +32,8 @@ const maxRates = {
   strikeTier: 60,
   swapAddresses: 30,
   cutSites: 40,
-  loseSite: 40
+  loseSite: 40,
+  strikeRevocation: 60
 }
 
 export type FaultKind = keyof typeof maxRates
@@ -53,7 +54,8 @@ const minRates = {
   strikeTier: 5,
   swapAddresses: 5,
   cutSites: 5,
-  loseSite: 10
+  loseSite: 10,
+  strikeRevocation: 10
 } satisfies Partial<Record<FaultKind, number>>
 
 /** Enables one more kind of fault, at a random rate. */

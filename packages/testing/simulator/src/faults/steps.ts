@@ -1,9 +1,9 @@
 import type { QueueStep } from '../workloads/queues/settings.ts'
 import type { BucketStep } from '../world/sim-bucket.ts'
 
-type Step = QueueStep | BucketStep
+export type Step = QueueStep | BucketStep | 'revoke'
 
-/** Delays each fault until a queue client or a request to the bucket next reaches a given step. */
+/** Delays each fault until a queue client, a stream thread or a request to the bucket next reaches a given step. */
 export class Steps {
   readonly #waiting = new Map<Step, (nodeId: number) => void>()
 

@@ -7,7 +7,7 @@ import type { SeededRandom } from '../world/random.ts'
 import { type DiskFaults, spareDir, workingDisk } from '../world/sim-disk.ts'
 import { damageSomeBatch } from './bit-flip.ts'
 import type { FaultKind } from './rates.ts'
-import type { Steps } from './steps.ts'
+import type { Step, Steps } from './steps.ts'
 import { swapAddresses } from './swap-addresses.ts'
 
 export interface FaultContext {
@@ -203,15 +203,18 @@ const strikes: Record<FaultKind, (context: FaultContext) => boolean> = {
     later(random.skewed(300, 5_000), () => bucket.trouble.delete(fault))
     return true
   },
-  strikeTier: (context) => {
-    const { cluster, random, later } = context
-    context.steps.atNext(random.pick(bucketSteps)!, (nodeId) =>
-      later(random.skewed(0, 30), () =>
-        random.pick([killAndBoot, powerCutAndBoot, cutOffFromNodes])!(context, cluster.node(nodeId))
-      )
+  strikeTier: (context) => strikeAtStep(context, context.random.pick(bucketSteps)!),
+  strikeRevocation: (context) => strikeAtStep(context, 'revoke')
+}
+
+function strikeAtStep(context: FaultContext, step: Step): boolean {
+  const { cluster, random, later } = context
+  context.steps.atNext(step, (nodeId) =>
+    later(random.skewed(0, 30), () =>
+      random.pick([killAndBoot, powerCutAndBoot, cutOffFromNodes])!(context, cluster.node(nodeId))
     )
-    return true
-  }
+  )
+  return true
 }
 
 /** The minimum and maximum duration of each temporary disk fault. */

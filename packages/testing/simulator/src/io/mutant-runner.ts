@@ -33,6 +33,7 @@ export class MutantRunner {
     const { seedsMax } = this.#options
     const forced = {
       queues: mutant.queues === true,
+      streams: mutant.streams === true,
       tier: mutant.tier === true,
       sites: mutant.sites === true,
       links: mutant.links === true

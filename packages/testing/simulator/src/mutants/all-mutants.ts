@@ -20,6 +20,7 @@ import { replicationLeaderMutants } from './replication-leader.ts'
 import { replicationRequestMutants } from './replication-requests.ts'
 import { shareGroupMutants } from './share-groups.ts'
 import { siteMutants } from './sites.ts'
+import { streamsGroupMutants } from './streams-groups.ts'
 import { tierMutants } from './tier.ts'
 import { transactionMutants } from './transactions.ts'
 
@@ -43,6 +44,7 @@ export const allMutants: readonly Mutant[] = [
   ...replicationRequestMutants,
   ...coordinatorMutants,
   ...consumerGroupMutants,
+  ...streamsGroupMutants,
   ...transactionMutants,
   ...shareGroupMutants,
   ...tierMutants,

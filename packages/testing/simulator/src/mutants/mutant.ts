@@ -17,6 +17,8 @@ export interface Mutant {
   readonly violates: readonly string[]
   /** Set if the bug affects only share groups. Every seed then uses share groups. */
   readonly queues?: true
+  /** Set if the bug affects only streams groups. Every seed then has one. */
+  readonly streams?: true
   /** Set if the bug affects only tiered topics. Every seed then uses tiered storage. */
   readonly tier?: true
   /** Set if the bug affects only clusters in several sites. Every seed then has sites. */

@@ -11,12 +11,15 @@ import { withObservers } from './draw-observers.ts'
 import { hasQueues, withQueues } from './draw-queues.ts'
 import { withScaling } from './draw-scaling.ts'
 import { hasSites, hasSteadyLoad, withDistances, withSites, withSteadyLoad } from './draw-sites.ts'
+import { hasStreams, withStreams } from './draw-streams.ts'
 import { hasTier, withTier } from './draw-tier.ts'
 import type { Draw } from './drawn.ts'
 
 export interface DrawOptions {
   /** Use share groups regardless of the seed. */
   readonly queues?: boolean
+  /** If true, the run has a streams group regardless of the seed. */
+  readonly streams?: boolean
   /** If true, the run uses tiered storage regardless of the seed. */
   readonly tier?: boolean
   /** If true, the nodes are in three sites regardless of the seed. */
@@ -26,15 +29,17 @@ export interface DrawOptions {
 }
 
 /** Most seeds enable only a few kinds of faults, so that each fault hits an otherwise healthy cluster. */
-export function drawRun(seed: number, { queues = false, tier = false, sites = false }: DrawOptions = {}): Draw {
+export function drawRun(seed: number, { queues = false, streams = false, tier = false, sites = false }: DrawOptions = {}): Draw {
   const random = new SeededRandom(seed ^ 0x510e)
-  const basic = drawFaultyRun(seed)
+  const faulty = drawFaultyRun(seed)
+  const queued = queues || (hasQueues(seed) && !streams)
+  const basic = streams || (!queued && hasStreams(faulty, seed)) ? withStreams(faulty, seed) : faulty
   if (sites || (hasSites(seed) && !queues && !tier)) {
-    const queued = queues ? withQueues(basic, seed) : basic
-    return withObservers(withSites(tier ? withTier(queued, seed) : queued, seed), seed)
+    const loaded = queues ? withQueues(basic, seed) : basic
+    return withObservers(withSites(tier ? withTier(loaded, seed) : loaded, seed), seed)
   }
   const placed = hasSteadyLoad(seed) ? withSteadyLoad(basic, seed) : withDistances(basic, seed)
-  const local = queues || hasQueues(seed) ? withQueues(placed, seed) : placed
+  const local = queued ? withQueues(placed, seed) : placed
   const draw = withObservers(tier || hasTier(seed) ? withTier(local, seed) : local, seed)
   if (random.chance(0.02)) return withOnlySlowProcesses(draw, random)
   const faults = random.chance(0.1) ? withFault(draw.faults, 'slow', random) : draw.faults

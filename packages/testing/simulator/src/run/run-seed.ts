@@ -94,7 +94,8 @@ class Run {
 
     const workloads = createWorkloads((name) => cluster.clientWorld(name), this.#draw, {
       clockRangeOf: (nodeId) => cluster.node(nodeId).clockRange,
-      onStep: (step, nodeId) => this.injector.steps.taken(step, nodeId)
+      onStep: (step, nodeId) => this.injector.steps.taken(step, nodeId),
+      onRevoke: (nodeId) => this.injector.steps.taken('revoke', nodeId)
     })
     this.#workloads = [topics, ...workloads]
     for (const workload of workloads) {

@@ -9,6 +9,8 @@ import { type DrainSettings, DrainWorkload } from './moves/drain-workload.ts'
 import { type MovesSettings, MovesWorkload } from './moves/moves-workload.ts'
 import { createQueuesWorkload } from './queues/queues-workload.ts'
 import { type QueueSettings, queueShape, type QueueEnvironment } from './queues/settings.ts'
+import type { StreamsSettings } from './streams/settings.ts'
+import { StreamsWorkload } from './streams/streams-workload.ts'
 import { createTransactionsWorkload } from './transactions/transactions-workload.ts'
 import type { WorldOf } from './world-of.ts'
 
@@ -26,6 +28,8 @@ export interface WorkloadDraw {
   }
   /** Settings for share groups. Undefined if the run has none. */
   readonly queues: QueueSettings | undefined
+  /** Undefined if the run has no streams group. */
+  readonly streams?: StreamsSettings
   readonly topicConfigs: Readonly<Record<string, string>>
   /** Undefined if no partition is reassigned. */
   readonly moves: MovesSettings | undefined
@@ -43,7 +47,7 @@ export function wholeShape({ shape, transactions, queues, topicConfigs }: Worklo
 }
 
 /** Creates the workloads that run during the fault phase. Their topics must already exist. */
-export function createWorkloads(worldOf: WorldOf, draw: WorkloadDraw, environment: QueueEnvironment): Workload[] {
+export function createWorkloads(worldOf: WorldOf, draw: WorkloadDraw, environment: QueueEnvironment & { readonly onRevoke: (nodeId: number) => void }): Workload[] {
   const { shape, transactions, groups, queues, moves } = draw
   const workloads = [createLogWorkload(worldOf, shape, draw.log), createConfigsWorkload(worldOf, shape)]
   if (groups.classic) workloads.push(createGroupsWorkload(worldOf, shape))
@@ -51,6 +55,7 @@ export function createWorkloads(worldOf: WorldOf, draw: WorkloadDraw, environmen
     workloads.push(new ConsumerGroupsWorkload(worldOf('consumers'), shape, groups.consumer))
   if (transactions !== undefined) workloads.push(createTransactionsWorkload(worldOf, transactions))
   if (queues !== undefined) workloads.push(createQueuesWorkload(worldOf, queues, environment))
+  if (draw.streams !== undefined) workloads.push(new StreamsWorkload(worldOf, shape, draw.streams, environment.onRevoke))
   if (moves !== undefined) {
     const topics = [...wholeShape(draw).topics.map(({ name }) => name), ...internalTopics]
     if (queues !== undefined) topics.push('__share_group_state')

@@ -55,7 +55,7 @@ describe('the random run parameters', () => {
   })
 
   test('enable each other kind of fault for a minority of seeds', () => {
-    const draws = Array.from({ length: 500 }, (_, seed) => drawRun(seed))
+    const draws = Array.from({ length: 500 }, (_, index) => drawRun(1_000 + index))
     for (const kind of faultKinds.filter((one) => !siteFaults.includes(one))) {
       const having = draws.filter(({ faults }) => faults.has(kind)).length
       expect([kind, having > 50 && having < 350]).toEqual([kind, true])

@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
-import { ConsumerGroupHistory, type Holder } from '../../src/workloads/consumer-groups/consumer-group-history.ts'
+import { ConsumerGroupHistory } from '../../src/workloads/consumer-groups/consumer-group-history.ts'
+import type { Holder } from '../../src/workloads/consumer-groups/owners.ts'
 import { breaks } from './batches.ts'
 
 const topics = [{ name: 'orders', partitions: 3, replicationFactor: 3, minInsyncReplicas: 2 }]
@@ -18,7 +19,7 @@ const assign = (
   options: { readonly epoch: number; readonly nowMs?: number; readonly nodeId?: number }
 ): void => {
   const { nowMs = 0, nodeId = NODE } = options
-  history.assigned(member(name), { owner: name, partitions: ['orders-0'], nodeId, nowMs, epoch: options.epoch })
+  history.owners.assigned(member(name), { owner: name, partitions: ['orders-0'], nodeId, nowMs, epoch: options.epoch })
 }
 
 describe('member epochs (C1)', () => {
@@ -45,15 +46,15 @@ describe('partition ownership (C2)', () => {
 
   test('rejects the reassignment of a partition that a live member still owns', () => {
     const history = newHistory()
-    history.holders.add(member('a', ['orders-0']))
+    history.owners.holders.add(member('a', ['orders-0']))
     expect(() => assign(history, 'b', { epoch: 5 })).toThrow(expect.objectContaining(breaks('C2')))
   })
 
   test('a partition may be reassigned once its owner has released it or could have timed out', () => {
     const history = newHistory()
-    history.holders.add(member('a', ['orders-1']))
+    history.owners.holders.add(member('a', ['orders-1']))
     expect(() => assign(history, 'b', { epoch: 5 })).not.toThrow()
-    history.holders.add(member('c', ['orders-0']))
+    history.owners.holders.add(member('c', ['orders-0']))
     expect(() => assign(history, 'b', { epoch: 6, nowMs: 1_000 })).not.toThrow()
     expect(() => assign(history, 'b', { epoch: 7, nodeId: OTHER_NODE })).not.toThrow()
   })

@@ -9,8 +9,9 @@ import { ClientProcess, CoordinatorKind } from '../client/client-process.ts'
 import { CoordinatorLink } from '../client/coordinator-link.ts'
 import { split } from '../groups/partition-names.ts'
 import { checkCode } from '../history/codes.ts'
-import type { ConsumerGroupHistory, Holder } from './consumer-group-history.ts'
+import type { ConsumerGroupHistory } from './consumer-group-history.ts'
 import { commitAs, readAs } from './member-offsets.ts'
+import type { Holder } from './owners.ts'
 
 export interface ConsumerMemberOptions {
   readonly name: string
@@ -90,7 +91,7 @@ export class ConsumerMember implements Holder {
 
   start(): void {
     this.#running = true
-    this.#history.holders.add(this)
+    this.#history.owners.holders.add(this)
     this.process.live(async () => {
       await this.process.learnTopics()
       while (this.#running) await this.#step()
@@ -190,7 +191,7 @@ export class ConsumerMember implements Holder {
     if (unknown !== undefined) throw this.#history.violation('C2', `${this.name} is assigned ${unknown}`)
     const owner = this.#options.instanceId ?? this.#memberId
     const { nowMs } = this.process
-    this.#history.assigned(this, { owner, epoch: memberEpoch, partitions, nodeId, nowMs, sentMs })
+    this.#history.owners.assigned(this, { owner, epoch: memberEpoch, partitions, nodeId, nowMs, sentMs })
     const assigned = new Set(partitions)
     const isSame = assigned.size === this.owned.size && partitions.every((partition) => this.owned.has(partition))
     this.owned = assigned

@@ -99,6 +99,8 @@ const EXPECTED_CODES = {
     E.FENCED_INSTANCE_ID
   ],
   ConsumerGroupDescribe: [...COORDINATOR],
+  StreamsGroupHeartbeat: [...COORDINATOR, E.UNKNOWN_MEMBER_ID, E.FENCED_MEMBER_EPOCH, E.UNRELEASED_INSTANCE_ID, E.FENCED_INSTANCE_ID],
+  StreamsGroupDescribe: [...COORDINATOR, E.GROUP_ID_NOT_FOUND],
   OffsetCommitOfMember: [
     ...COORDINATOR,
     E.UNKNOWN_MEMBER_ID,

@@ -12,6 +12,8 @@ export interface TransactionalOffsets {
   readonly groupCoordinator: CoordinatorLink
   readonly log: TransactionLog
   readonly offset: number
+  /** The member on whose behalf the producer commits (KIP-447). */
+  readonly member?: { readonly memberId: string; readonly generationIdOrMemberEpoch: number }
 }
 
 /** Commits offsets in a transaction. The old protocol sends AddOffsetsToTxn first; KIP-890 clients do not. */
@@ -62,16 +64,17 @@ async function sendOffsets(
   offsets: TransactionalOffsets & { readonly deadlineMs: number }
 ): Promise<Step> {
   const { process, history, options } = client
-  const { groupId, groupCoordinator, log, offset, deadlineMs } = offsets
+  const { groupId, groupCoordinator, log, offset, member, deadlineMs } = offsets
   const { transactionalId } = options
   const version = (options.implicit ? 5 : 3) + process.world.random.int(2)
   const partitions = [{ partitionIndex: log.index, committedOffset: offset, committedMetadata: '' }]
   const topics = [{ name: log.topic, topicId: process.client.view.topicId(log.topic), partitions }]
-  const message = { transactionalId, groupId, ...transaction.identity, topics }
+  const message = { transactionalId, groupId, ...transaction.identity, ...member, topics }
   for (let failures = 0; process.nowMs < deadlineMs; failures++) {
     const fencedBefore = history.newest(transactionalId)
     const response = await groupCoordinator.ask({ api: TxnOffsetCommitApi, version, message })
     const errorCode = response?.topics[0]?.partitions[0]?.errorCode
+    if (member !== undefined && (errorCode === ErrorCode.UNKNOWN_MEMBER_ID || errorCode === ErrorCode.ILLEGAL_GENERATION)) return 'abort'
     if (errorCode !== undefined) checkCode('TxnOffsetCommit', errorCode, describeTransaction(transaction))
     if (errorCode === ErrorCode.NONE) {
       history.accepted(transaction, 'TxnOffsetCommit', fencedBefore)
