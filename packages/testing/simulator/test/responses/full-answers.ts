@@ -4,6 +4,7 @@ import { ZERO_TOPIC_ID } from '@gregor/base'
 import { buildRecordBatch, type ErrorCode } from '@gregor/protocol'
 import { ShareFetchApi } from '@gregor/protocol/messages/share-fetch'
 import { type FullCluster, type Producer, laterRecordMs } from './full-cluster.ts'
+import { descriptionUpdate, streamsJoin } from './full-streams.ts'
 import type { Message } from './message-fields.ts'
 
 export interface Question {
@@ -467,6 +468,17 @@ export const questions: Readonly<Record<string, Question>> = {
       topics: [{ topicName: name }]
     })
   },
+  StreamsGroupHeartbeat: {
+    ask: () => ({ ...streamsJoin }),
+    // The group has no problem and has its description, and another member has the warm-up task.
+    empty: ['acceptableRecoveryLagLegacy', 'status', 'warmupTasks', 'topologyDescriptionRequired']
+  },
+  StreamsGroupDescribe: {
+    ask: () => ({ groupIds: ['streams'], includeAuthorizedOperations: true, includeTopologyDescription: true }),
+    // Classic members cannot join a streams group.
+    empty: ['groups.members.isClassic']
+  },
+  StreamsGroupTopologyDescriptionUpdate: { ask: () => descriptionUpdate },
   AddRaftVoter: {
     ask: () => ({
       clusterId: null,

@@ -24,6 +24,7 @@ import { Client } from '../../src/workloads/client/client.ts'
 import { SimCluster } from '../../src/world/sim-cluster.ts'
 import { perfectClock } from '../../src/world/sim-process.ts'
 import { Trace } from '../../src/world/trace.ts'
+import { fillStreamsGroup } from './full-streams.ts'
 
 export interface Producer {
   readonly transactionalId: string
@@ -85,6 +86,11 @@ export class FullCluster {
       'share.coordinator.state.topic.num.partitions=3',
       'group.share.session.timeout.ms=3600000',
       'group.initial.rebalance.delay.ms=0',
+      'group.streams.max.session.timeout.ms=3600000',
+      'group.streams.session.timeout.ms=3600000',
+      'group.streams.initial.rebalance.delay.ms=0',
+      'group.streams.assignment.interval.ms=0',
+      'group.streams.num.standby.replicas=1',
       'broker.rack=rack',
       'replica.alter.log.dirs.io.max.bytes.per.second=1'
     ],
@@ -365,6 +371,7 @@ export class FullCluster {
       await this.commit('listeners', { memberId: 'consumer', generationId: memberEpoch })
       return true
     })
+    await fillStreamsGroup(this)
     await this.#until('a worker has partitions', async () => {
       const worker = { groupId: 'workers', memberId: 'worker', memberEpoch: 0, rackId: 'rack' }
       const coordinator = await this.coordinator('workers', 0)

@@ -1,3 +1,4 @@
+import { addressText } from '@gregor/base'
 import type { Endpoint, TaskIds, TopicPartition } from '@gregor/protocol/messages/streams-group-heartbeat'
 import { namedLists } from '../consumer/assignment.ts'
 import { hash53 } from '../consumer/subscriptions.ts'
@@ -49,7 +50,7 @@ function hostsOf({ group, formerId, member }: Heartbeat, current: StreamsAssignm
   const hosts = new Map<string, Host>()
   const add = ({ userEndpoint }: StreamsMember, { assigned }: StreamsAssignment): void => {
     if (userEndpoint === null) return
-    const address = `${userEndpoint.host}:${userEndpoint.port}`
+    const address = addressText(userEndpoint)
     const host = hosts.get(address) ?? { userEndpoint, active: [], standby: [] }
     host.active.push(...taskLists(assigned.active))
     host.standby.push(...taskLists(assigned.standby))

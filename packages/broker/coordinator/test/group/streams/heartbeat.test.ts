@@ -300,14 +300,14 @@ describe('statuses', () => {
     expect(story.enter(a).status).toEqual([])
   })
 
-  test('only a version 1 member is told about missing client tags', () => {
+  test('only a version 1 member gets the status for missing client tags', () => {
     const story = new StreamsStory({ 'group.streams.rack.aware.assignment.tags': ['zone'] })
     expect(story.enter(thread('a'), {}, 0).status).toEqual([])
     expect(story.enter(thread('b')).status).toEqual([{ statusCode: 6, statusDetail: expect.stringContaining('client.tag.zone') }])
     expect(story.enter(thread('c', { clientTags: [{ key: 'zone', value: '1' }] })).status).toEqual([])
   })
 
-  test('a member with an older topology epoch joins and is told that it is stale', () => {
+  test('a member with an older topology epoch joins and gets the status for a stale topology', () => {
     const story = new StreamsStory()
     story.start(thread('a', { topology: { ...counting, epoch: 1 } }))
     expect(statusCodes(story.enter(thread('b', { topology: topologyOf({ sourceTopics: ['old'] }) })))).toEqual([0])
