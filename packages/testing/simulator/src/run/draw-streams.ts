@@ -16,7 +16,7 @@ export const hasStreams = ({ groups, transactions }: Draw, seed: number): boolea
 export function withStreams(draw: Draw, seed: number): Draw {
   const random = new SeededRandom(seed ^ 0x1331)
   const sessionTimeoutMs = random.pick([1_000, 1_500, 2_500])!
-  const standbys = random.pick([0, 1, 1, 2])!
+  const standbys = random.pick([0, 0, 1, 1, 2])!
   return {
     ...draw,
     // Most faults should hit a group that already has its internal topics.
@@ -24,6 +24,9 @@ export function withStreams(draw: Draw, seed: number): Draw {
     streams: { sessionTimeoutMs, rebalanceTimeoutMs: random.pick([1_000, 3_000])!, standbys },
     groups: { classic: false, consumer: undefined },
     transactions: undefined,
+    // Other runs test the log. A light load pays for the additional topics.
+    shape: { topics: [{ ...draw.shape.topics[0]!, partitions: 3 }] },
+    log: { batchesPerSecond: 2, deletionsPerSecond: 0, readers: 1 },
     faults: withFault(random.chance(0.3) ? new Map() : draw.faults, 'strikeRevocation', random),
     properties: [
       ...draw.properties,
@@ -34,7 +37,7 @@ export function withStreams(draw: Draw, seed: number): Draw {
       `group.streams.initial.rebalance.delay.ms=${random.pick([0, 200])!}`,
       `group.streams.assignment.interval.ms=${random.pick([0, 300])!}`,
       `group.streams.num.standby.replicas=${standbys}`,
-      `group.streams.num.warmup.replicas=${random.pick([0, 1, 2])!}`
+      `group.streams.num.warmup.replicas=${random.pick([0, 1, 2, 2])!}`
     ]
   }
 }

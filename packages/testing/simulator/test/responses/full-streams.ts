@@ -9,7 +9,7 @@ const stored = { replicationFactor: 2, topicConfigs: [{ key: 'retention.ms', val
 const topology = {
   ...topologyOf(
     { sourceTopics: ['full'], repartitionSinkTopics: ['repartition'] },
-    { repartitionSourceTopics: [internalTopic('repartition', stored)], stateChangelogTopics: [internalTopic('changelog', stored)] }
+    { repartitionSourceTopics: [internalTopic('repartition', { ...stored, partitions: 6 })], stateChangelogTopics: [internalTopic('changelog', stored)] }
   ),
   epoch: 1
 }

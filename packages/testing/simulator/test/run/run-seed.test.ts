@@ -24,6 +24,16 @@ describe('a run with share groups', () => {
   }, 60_000)
 })
 
+describe('a run with a streams group', () => {
+  test('passes, and exercises revocations, standbys, warm-ups and transactions', async () => {
+    const { failure, counts, faults } = await runSeed(25, { streams: true })
+    expect(failure).toBeUndefined()
+    expect(faults.get('strikeRevocation')).toBeGreaterThan(0)
+    const names = ['streamsRevocations', 'streamsStandbys', 'streamsWarmups', 'streamsCommits']
+    expect(names.filter((name) => !(counts.get(name)! > 0))).toEqual([])
+  }, 60_000)
+})
+
 describe('a run with tiered storage', () => {
   test('passes, and exercises uploading, reading and deleting objects', async () => {
     const { failure, counts, faults } = await runSeed(4, { tier: true })
