@@ -29,7 +29,10 @@ export interface DrawOptions {
 }
 
 /** Most seeds enable only a few kinds of faults, so that each fault hits an otherwise healthy cluster. */
-export function drawRun(seed: number, { queues = false, streams = false, tier = false, sites = false }: DrawOptions = {}): Draw {
+export function drawRun(
+  seed: number,
+  { queues = false, streams = false, tier = false, sites = false }: DrawOptions = {}
+): Draw {
   const random = new SeededRandom(seed ^ 0x510e)
   const faulty = drawFaultyRun(seed)
   const queued = queues || (hasQueues(seed) && !streams)

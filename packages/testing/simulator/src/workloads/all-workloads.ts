@@ -47,7 +47,11 @@ export function wholeShape({ shape, transactions, queues, topicConfigs }: Worklo
 }
 
 /** Creates the workloads that run during the fault phase. Their topics must already exist. */
-export function createWorkloads(worldOf: WorldOf, draw: WorkloadDraw, environment: QueueEnvironment & { readonly onRevoke: (nodeId: number) => void }): Workload[] {
+export function createWorkloads(
+  worldOf: WorldOf,
+  draw: WorkloadDraw,
+  environment: QueueEnvironment & { readonly onRevoke: (nodeId: number) => void }
+): Workload[] {
   const { shape, transactions, groups, queues, moves } = draw
   const workloads = [createLogWorkload(worldOf, shape, draw.log), createConfigsWorkload(worldOf, shape)]
   if (groups.classic) workloads.push(createGroupsWorkload(worldOf, shape))
@@ -55,7 +59,8 @@ export function createWorkloads(worldOf: WorldOf, draw: WorkloadDraw, environmen
     workloads.push(new ConsumerGroupsWorkload(worldOf('consumers'), shape, groups.consumer))
   if (transactions !== undefined) workloads.push(createTransactionsWorkload(worldOf, transactions))
   if (queues !== undefined) workloads.push(createQueuesWorkload(worldOf, queues, environment))
-  if (draw.streams !== undefined) workloads.push(new StreamsWorkload(worldOf, shape, draw.streams, environment.onRevoke))
+  if (draw.streams !== undefined)
+    workloads.push(new StreamsWorkload(worldOf, shape, draw.streams, environment.onRevoke))
   if (moves !== undefined) {
     const topics = [...wholeShape(draw).topics.map(({ name }) => name), ...internalTopics]
     if (queues !== undefined) topics.push('__share_group_state')

@@ -9,12 +9,25 @@ const stored = { replicationFactor: 2, topicConfigs: [{ key: 'retention.ms', val
 const topology = {
   ...topologyOf(
     { sourceTopics: ['full'], repartitionSinkTopics: ['repartition'] },
-    { repartitionSourceTopics: [internalTopic('repartition', { ...stored, partitions: 6 })], stateChangelogTopics: [internalTopic('changelog', stored)] }
+    {
+      repartitionSourceTopics: [internalTopic('repartition', { ...stored, partitions: 6 })],
+      stateChangelogTopics: [internalTopic('changelog', stored)]
+    }
   ),
   epoch: 1
 }
-const node = { name: 'node', nodeType: 1, sourceTopics: ['full'], sinkTopic: 'full', stores: ['store'], successors: ['node'] }
-const topologyDescription = { subtopologies: [{ subtopologyId: '0', nodes: [node] }], globalStores: [{ source: node, processor: node }] }
+const node = {
+  name: 'node',
+  nodeType: 1,
+  sourceTopics: ['full'],
+  sinkTopic: 'full',
+  stores: ['store'],
+  successors: ['node']
+}
+const topologyDescription = {
+  subtopologies: [{ subtopologyId: '0', nodes: [node] }],
+  globalStores: [{ source: node, processor: node }]
+}
 
 export const descriptionUpdate = { groupId, memberId: 'a', topologyEpoch: topology.epoch, topologyDescription }
 
@@ -31,7 +44,7 @@ const threadOf = (memberId: string): StreamsThread =>
 /** A member that joins again gets all its tasks in the response. */
 export const streamsJoin = threadOf('a').joinRequest()
 
-/** Lets two members take their tasks and standbys, and then adds a third one whose warm-up task never catches up. */
+/** Two version 0 members share the tasks at once. The warm-up tasks of a third member never catch up. */
 export async function fillStreamsGroup(full: FullCluster): Promise<void> {
   const coordinator = await full.coordinator(groupId, 0)
   const offsets = (offset: number) => [{ subtopologyId: '1', partition: 1, offset }]
@@ -39,8 +52,11 @@ export async function fillStreamsGroup(full: FullCluster): Promise<void> {
   for (const count of [2, 3]) {
     for (let round = 0; round < 8; round++) {
       for (const thread of threads.slice(0, count)) {
-        const request = thread.epoch === 0 ? thread.joinRequest() : thread.request({ taskOffsets: offsets(1), taskEndOffsets: offsets(1e6) })
-        thread.receive(await coordinator.request(StreamsGroupHeartbeatApi, 1, request))
+        const request =
+          thread.epoch === 0
+            ? thread.joinRequest()
+            : thread.request({ taskOffsets: offsets(1), taskEndOffsets: offsets(1e6) })
+        thread.receive(await coordinator.request(StreamsGroupHeartbeatApi, thread.memberId === 'c' ? 1 : 0, request))
       }
     }
   }

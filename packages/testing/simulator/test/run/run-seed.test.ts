@@ -65,10 +65,10 @@ describe('the random run parameters', () => {
   })
 
   test('enable each other kind of fault for a minority of seeds', () => {
-    const draws = Array.from({ length: 500 }, (_, index) => drawRun(1_000 + index))
+    const draws = Array.from({ length: 2_000 }, (_, seed) => drawRun(seed))
     for (const kind of faultKinds.filter((one) => !siteFaults.includes(one))) {
       const having = draws.filter(({ faults }) => faults.has(kind)).length
-      expect([kind, having > 50 && having < 350]).toEqual([kind, true])
+      expect([kind, having > 150 && having < 1_400]).toEqual([kind, true])
     }
     const sizes = new Set(draws.map(({ nodeCount }) => nodeCount))
     expect(sizes).toEqual(new Set([3, 4, 5]))

@@ -88,7 +88,9 @@ describe('defaults and overrides', () => {
   test('group.streams.rack.aware.assignment.tags, streams.rack.aware.assignment.tags: puts a copy in each zone', () => {
     const tasksInOtherZone: Observer = (story) => {
       story.overrides.set('streams.num.standby.replicas', '1')
-      const threads = ['a', 'b', 'c', 'd'].map((id) => thread(id, { clientTags: [{ key: 'zone', value: id === 'd' ? 'west' : 'east' }] }))
+      const threads = ['a', 'b', 'c', 'd'].map((id) =>
+        thread(id, { clientTags: [{ key: 'zone', value: id === 'd' ? 'west' : 'east' }] })
+      )
       const { active, standby } = story.start(...threads).at(-1)!
       return active.length + standby.length
     }
@@ -108,7 +110,11 @@ describe('defaults and overrides', () => {
 describe('limits', () => {
   /** Observes a group whose override is beyond the broker's limit. */
   const beyond = (bound: 'min' | 'max', name: string, limit: number, observe: Observer): unknown =>
-    observe(overridden(name, bound === 'min' ? limit / 2 : limit * 2, { [`group.streams.${bound}.${name.replace('num.', '')}`]: limit }))
+    observe(
+      overridden(name, bound === 'min' ? limit / 2 : limit * 2, {
+        [`group.streams.${bound}.${name.replace('num.', '')}`]: limit
+      })
+    )
 
   test('group.streams.min.session.timeout.ms, group.streams.max.session.timeout.ms: limit an override', () => {
     expect(beyond('min', 'session.timeout.ms', 10_000, sessionMs)).toBe(10_000)

@@ -1,6 +1,16 @@
 import { describe, expect, test } from '@jest/globals'
 import { ErrorCode } from '@gregor/protocol'
-import { counting, type HeartbeatFields, internalTopic, NO_LISTS, statusCodes, StreamsStory, taskNames, thread, topologyOf } from '../../support/streams-story.ts'
+import {
+  counting,
+  type HeartbeatFields,
+  internalTopic,
+  NO_LISTS,
+  statusCodes,
+  StreamsStory,
+  taskNames,
+  thread,
+  topologyOf
+} from '../../support/streams-story.ts'
 
 const task = (partition: number) => [{ subtopologyId: '0', partitions: [partition] }]
 
@@ -32,7 +42,10 @@ describe('an invalid heartbeat is rejected and stores nothing', () => {
     [{ topology: topologyOf({ sourceTopicRegex: ['in.*'] }) }, '']
   ])('%j', (fields, message) => {
     const story = new StreamsStory()
-    expect(story.enter(thread('a'), fields)).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST, errorMessage: expect.stringContaining(message) })
+    expect(story.enter(thread('a'), fields)).toMatchObject({
+      errorCode: ErrorCode.INVALID_REQUEST,
+      errorMessage: expect.stringContaining(message)
+    })
     expect([story.log.length, story.core.state.streamsSoftState.size]).toEqual([0, 0])
   })
 
@@ -49,7 +62,10 @@ describe('an invalid heartbeat is rejected and stores nothing', () => {
   test('a task that the topology does not have', () => {
     const story = new StreamsStory()
     const [a] = story.start(thread('a'))
-    expect(story.beat(a, { standbyTasks: task(2) })).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST, errorMessage: expect.stringContaining('no task 0_2') })
+    expect(story.beat(a, { standbyTasks: task(2) })).toMatchObject({
+      errorCode: ErrorCode.INVALID_REQUEST,
+      errorMessage: expect.stringContaining('no task 0_2')
+    })
   })
 })
 
@@ -57,7 +73,16 @@ describe('membership', () => {
   test('the first member gets all tasks, and later heartbeats carry no tasks and write nothing', () => {
     const story = new StreamsStory()
     const a = thread('a')
-    expect(story.enter(a)).toMatchObject({ memberId: 'a', memberEpoch: 2, heartbeatIntervalMs: 5000, taskOffsetIntervalMs: 60_000, acceptableRecoveryLag: 10_000, status: [], standbyTasks: [], warmupTasks: [] })
+    expect(story.enter(a)).toMatchObject({
+      memberId: 'a',
+      memberEpoch: 2,
+      heartbeatIntervalMs: 5000,
+      taskOffsetIntervalMs: 60_000,
+      acceptableRecoveryLag: 10_000,
+      status: [],
+      standbyTasks: [],
+      warmupTasks: []
+    })
     expect(a.active).toEqual(['0_0', '0_1'])
     const { length } = story.log
     expect(story.beat(a)).toMatchObject({ ...NO_LISTS, status: [] })
@@ -67,10 +92,15 @@ describe('membership', () => {
 
   test('an unknown group, an unknown member and a full group each get their error', () => {
     const story = new StreamsStory({ 'group.streams.max.size': 1 })
-    for (const memberEpoch of [1, -1]) expect(story.beat(thread('a'), { memberEpoch }).errorCode).toBe(ErrorCode.GROUP_ID_NOT_FOUND)
+    for (const memberEpoch of [1, -1])
+      expect(story.beat(thread('a'), { memberEpoch }).errorCode).toBe(ErrorCode.GROUP_ID_NOT_FOUND)
     const [a] = story.start(thread('a'))
-    for (const memberEpoch of [1, -1]) expect(story.beat(thread('b'), { memberEpoch }).errorCode).toBe(ErrorCode.UNKNOWN_MEMBER_ID)
-    expect(story.enter(thread('b'))).toMatchObject({ errorCode: ErrorCode.GROUP_MAX_SIZE_REACHED, errorMessage: expect.stringContaining('raise group.streams.max.size') })
+    for (const memberEpoch of [1, -1])
+      expect(story.beat(thread('b'), { memberEpoch }).errorCode).toBe(ErrorCode.UNKNOWN_MEMBER_ID)
+    expect(story.enter(thread('b'))).toMatchObject({
+      errorCode: ErrorCode.GROUP_MAX_SIZE_REACHED,
+      errorMessage: expect.stringContaining('raise group.streams.max.size')
+    })
     expect(story.enter(a).errorCode).toBe(ErrorCode.NONE)
   })
 
@@ -79,7 +109,10 @@ describe('membership', () => {
     const [a] = story.start(thread('a'), thread('b'))
     const { epoch, active } = a
     for (const memberEpoch of [epoch + 1, epoch - 2])
-      expect(story.beat(a, { memberEpoch })).toMatchObject({ errorCode: ErrorCode.FENCED_MEMBER_EPOCH, errorMessage: expect.stringContaining('join again with member epoch 0') })
+      expect(story.beat(a, { memberEpoch })).toMatchObject({
+        errorCode: ErrorCode.FENCED_MEMBER_EPOCH,
+        errorMessage: expect.stringContaining('join again with member epoch 0')
+      })
     story.enter(a)
     expect([a.epoch, a.active]).toEqual([epoch, active])
   })
@@ -89,7 +122,9 @@ describe('membership', () => {
     a.receive(revocation)
     story.send(a.request())
     expect(story.beat(a, NO_LISTS).errorCode).toBe(ErrorCode.FENCED_MEMBER_EPOCH)
-    expect(story.beat(a, { activeTasks: [{ subtopologyId: '0', partitions: [0, 1] }] }).errorCode).toBe(ErrorCode.FENCED_MEMBER_EPOCH)
+    expect(story.beat(a, { activeTasks: [{ subtopologyId: '0', partitions: [0, 1] }] }).errorCode).toBe(
+      ErrorCode.FENCED_MEMBER_EPOCH
+    )
     expect(story.beat(a).memberEpoch).toBe(b.epoch)
   })
 
@@ -114,7 +149,11 @@ describe('membership', () => {
     const story = new StreamsStory()
     story.overrides.set('streams.heartbeat.interval.ms', '99999').set('streams.session.timeout.ms', '50000')
     story.overrides.set('streams.task.offset.interval.ms', '1').set('streams.acceptable.recovery.lag', '5')
-    expect(story.enter(thread('a'))).toMatchObject({ heartbeatIntervalMs: 15_000, taskOffsetIntervalMs: 15_000, acceptableRecoveryLag: 5 })
+    expect(story.enter(thread('a'))).toMatchObject({
+      heartbeatIntervalMs: 15_000,
+      taskOffsetIntervalMs: 15_000,
+      acceptableRecoveryLag: 5
+    })
     story.advance(49_999)
     expect(story.history().members).toEqual([{ member: 'a', heardAtMs: story.now.wallMs - 49_999 }])
     story.advance(1)
@@ -161,22 +200,32 @@ describe('reconciliation', () => {
   })
 
   const roles = ['active', 'standby', 'warmup'] as const
-  const cases = roles.flatMap((held) => roles.flatMap((wanted) => [true, false].map((sameProcess) => ({ held, wanted, sameProcess }))))
-  test.each(cases)('a task held as $held and wanted as $wanted, in the same process: $sameProcess', ({ held, wanted, sameProcess }) => {
-    const first = new StreamsStory()
-    const [, b] = first.start(thread('a', { processId: 'p' }), thread('b', { processId: sameProcess ? 'p' : 'q' }))
-    const none = { active: new Map(), standby: new Map(), warmup: new Map() }
-    const only = (role: string) => ({ ...none, [role]: new Map([['0', [0]]]) })
-    const base = { memberEpoch: b.epoch, previousMemberEpoch: 0, assigned: none, activeSince: new Map([['0_0', 1]]) }
-    const story = first.reload([
-      ...first.log,
-      { type: 'streams-current', group: 'g', member: 'a', value: { ...base, state: 2, pendingRevocation: only(held) } },
-      { type: 'streams-current', group: 'g', member: 'b', value: { ...base, state: 3, pendingRevocation: none } },
-      { type: 'streams-target', group: 'g', member: 'b', value: only(wanted) }
-    ])
-    const isFree = !sameProcess && !(held === 'active' && wanted === 'active')
-    expect(story.beat(b, NO_LISTS)[`${wanted}Tasks`]).toEqual(isFree ? task(0) : null)
-  })
+  const cases = roles.flatMap((held) =>
+    roles.flatMap((wanted) => [true, false].map((sameProcess) => ({ held, wanted, sameProcess })))
+  )
+  test.each(cases)(
+    'a task held as $held and wanted as $wanted, in the same process: $sameProcess',
+    ({ held, wanted, sameProcess }) => {
+      const first = new StreamsStory()
+      const [, b] = first.start(thread('a', { processId: 'p' }), thread('b', { processId: sameProcess ? 'p' : 'q' }))
+      const none = { active: new Map(), standby: new Map(), warmup: new Map() }
+      const only = (role: string) => ({ ...none, [role]: new Map([['0', [0]]]) })
+      const base = { memberEpoch: b.epoch, previousMemberEpoch: 0, assigned: none, activeSince: new Map([['0_0', 1]]) }
+      const story = first.reload([
+        ...first.log,
+        {
+          type: 'streams-current',
+          group: 'g',
+          member: 'a',
+          value: { ...base, state: 2, pendingRevocation: only(held) }
+        },
+        { type: 'streams-current', group: 'g', member: 'b', value: { ...base, state: 3, pendingRevocation: none } },
+        { type: 'streams-target', group: 'g', member: 'b', value: only(wanted) }
+      ])
+      const isFree = !sameProcess && !(held === 'active' && wanted === 'active')
+      expect(story.beat(b, NO_LISTS)[`${wanted}Tasks`]).toEqual(isFree ? task(0) : null)
+    }
+  )
 })
 
 describe('the group epoch', () => {
@@ -207,7 +256,8 @@ describe('the group epoch', () => {
 
   test('a restarted application gets the tasks whose state it reports', () => {
     const story = new StreamsStory({ 'group.streams.initial.rebalance.delay.ms': 3000 })
-    const reporting = (id: string, partition: number) => thread(id, { taskOffsets: [{ subtopologyId: '0', partition, offset: 9 }] })
+    const reporting = (id: string, partition: number) =>
+      thread(id, { taskOffsets: [{ subtopologyId: '0', partition, offset: 9 }] })
     const [a, b] = [reporting('a', 1), reporting('b', 0)]
     for (const member of [a, b]) story.enter(member)
     story.advance(3000)
@@ -238,7 +288,9 @@ describe('delays', () => {
     const [a] = story.start(thread('a'))
     const b = thread('b')
     story.advance(999)
-    expect(story.enter(b).status).toEqual([{ statusCode: 5, statusDetail: expect.stringContaining('streams.assignment.interval.ms') }])
+    expect(story.enter(b).status).toEqual([
+      { statusCode: 5, statusDetail: expect.stringContaining('streams.assignment.interval.ms') }
+    ])
     expect(story.beat(a)).toMatchObject(NO_LISTS)
     story.advance(1)
     story.settle(a, b)
@@ -273,7 +325,10 @@ describe('statuses', () => {
     const a = thread('a')
     const { response, missing } = story.send(a.joinRequest()).response!
     expect([statusCodes(a.receive(response)), response.heartbeatIntervalMs, a.active]).toEqual([[3], 500, []])
-    expect(missing).toEqual({ topics: [{ name: 'log', numPartitions: 2, replicationFactor: -1, configs: [] }], retryMs: 10_000 })
+    expect(missing).toEqual({
+      topics: [{ name: 'log', numPartitions: 2, replicationFactor: -1, configs: [] }],
+      retryMs: 10_000
+    })
     story.createTopic('log', 2)
     story.beat(a)
     expect(a.active).toHaveLength(2)
@@ -303,7 +358,9 @@ describe('statuses', () => {
   test('only a version 1 member gets the status for missing client tags', () => {
     const story = new StreamsStory({ 'group.streams.rack.aware.assignment.tags': ['zone'] })
     expect(story.enter(thread('a'), {}, 0).status).toEqual([])
-    expect(story.enter(thread('b')).status).toEqual([{ statusCode: 6, statusDetail: expect.stringContaining('client.tag.zone') }])
+    expect(story.enter(thread('b')).status).toEqual([
+      { statusCode: 6, statusDetail: expect.stringContaining('client.tag.zone') }
+    ])
     expect(story.enter(thread('c', { clientTags: [{ key: 'zone', value: '1' }] })).status).toEqual([])
   })
 

@@ -4,9 +4,20 @@ import { expect, test } from '@jest/globals'
 import { ErrorCode } from '@gregor/protocol'
 import fc from 'fast-check'
 import { StoryTopics } from '../../support/story-topics.ts'
-import { compacted, internalTopic, StreamsStory, type StreamsThread, taskNames, thread, topologyOf } from '../../support/streams-story.ts'
+import {
+  compacted,
+  internalTopic,
+  StreamsStory,
+  type StreamsThread,
+  taskNames,
+  thread,
+  topologyOf
+} from '../../support/streams-story.ts'
 
-const topology = topologyOf({ sourceTopics: ['in'], stateChangelogTopics: [internalTopic('log')] }, { sourceTopics: ['growing'] })
+const topology = topologyOf(
+  { sourceTopics: ['in'], stateChangelogTopics: [internalTopic('log')] },
+  { sourceTopics: ['growing'] }
+)
 const STATEFUL_TASKS = 3
 const SLOTS = [0, 1, 2, 3, 4]
 const STATIC_SLOTS_FROM = 3
@@ -32,7 +43,11 @@ class Application {
     const topics = new StoryTopics()
     topics.create('in', STATEFUL_TASKS)
     topics.create('growing', 1)
-    const settings = { 'group.streams.num.standby.replicas': standbys, 'group.streams.num.warmup.replicas': warmups, 'group.streams.assignment.interval.ms': 1000 }
+    const settings = {
+      'group.streams.num.standby.replicas': standbys,
+      'group.streams.num.warmup.replicas': warmups,
+      'group.streams.assignment.interval.ms': 1000
+    }
     this.story = new StreamsStory(settings, [], topics)
     this.story.commitOffsets({ in: [this.#offset] })
   }
@@ -40,12 +55,24 @@ class Application {
   /** Sends the next request of the thread in this slot, and starts that thread if necessary. */
   beat(slot: number, { isLost = false, isCaughtUp = true } = {}): void {
     const { member, version } = this.running.get(slot) ?? this.#start(slot)
-    const offsets = (offset: number) => Array.from({ length: STATEFUL_TASKS }, (_, partition) => ({ subtopologyId: '0', partition, offset }))
-    const isRestored = ({ partition }: { readonly partition: number }) => isCaughtUp && heldBy(member).includes(`0_${partition}`)
-    const reports = version === 0 ? {} : { taskOffsets: offsets(50_000).filter(isRestored), taskEndOffsets: offsets(50_000) }
-    const { response } = this.story.send(member.epoch === 0 ? member.joinRequest() : member.request(reports), version).response!
+    const offsets = (offset: number) =>
+      Array.from({ length: STATEFUL_TASKS }, (_, partition) => ({ subtopologyId: '0', partition, offset }))
+    const isRestored = ({ partition }: { readonly partition: number }) =>
+      isCaughtUp && heldBy(member).includes(`0_${partition}`)
+    const reports =
+      version === 0 ? {} : { taskOffsets: offsets(50_000).filter(isRestored), taskEndOffsets: offsets(50_000) }
+    const { response } = this.story.send(
+      member.epoch === 0 ? member.joinRequest() : member.request(reports),
+      version
+    ).response!
     if (isLost) return
-    expect([ErrorCode.NONE, ErrorCode.UNKNOWN_MEMBER_ID, ErrorCode.FENCED_MEMBER_EPOCH, ErrorCode.FENCED_INSTANCE_ID, ErrorCode.UNRELEASED_INSTANCE_ID]).toContain(response.errorCode)
+    expect([
+      ErrorCode.NONE,
+      ErrorCode.UNKNOWN_MEMBER_ID,
+      ErrorCode.FENCED_MEMBER_EPOCH,
+      ErrorCode.FENCED_INSTANCE_ID,
+      ErrorCode.UNRELEASED_INSTANCE_ID
+    ]).toContain(response.errorCode)
     if (member.receive(response).errorCode !== ErrorCode.NONE) member.joinRequest()
   }
 
@@ -59,7 +86,11 @@ class Application {
   reload(isCompacted: boolean): void {
     const summary = () => {
       const { groupState, groupEpoch, members } = this.story.describeStreams()
-      return { groupState, groupEpoch, members: new Map(members.map((one) => [one.memberId, [one.memberEpoch, one.assignment, one.targetAssignment]])) }
+      return {
+        groupState,
+        groupEpoch,
+        members: new Map(members.map((one) => [one.memberId, [one.memberEpoch, one.assignment, one.targetAssignment]]))
+      }
     }
     const before = summary()
     this.story = this.story.reload(isCompacted ? compacted(this.story.log) : this.story.log)
@@ -72,7 +103,10 @@ class Application {
     this.story.advance(SESSION_MS)
     const joined = this.story.joinTwice().response!
     this.story.sync(joined)
-    this.story.commitOffsets({ in: [++this.#offset] }, { memberId: joined.memberId, generationIdOrMemberEpoch: joined.generationId })
+    this.story.commitOffsets(
+      { in: [++this.#offset] },
+      { memberId: joined.memberId, generationIdOrMemberEpoch: joined.generationId }
+    )
     this.reload(true)
     this.story.leave(joined.memberId)
     this.beat(0)
@@ -82,7 +116,9 @@ class Application {
 
   check(): void {
     const { members, groupState } = this.story.describeStreams()
-    const inGroup = [...this.running.values()].filter(({ member }) => members.some(({ memberId }) => memberId === member.memberId))
+    const inGroup = [...this.running.values()].filter(({ member }) =>
+      members.some(({ memberId }) => memberId === member.memberId)
+    )
     const active = inGroup.flatMap(({ member }) => member.active)
     const held = inGroup.flatMap(({ member, processId }) => heldBy(member).map((task) => `${task} in ${processId}`))
     expect([active, held]).toEqual([[...new Set(active)], [...new Set(held)]])
@@ -95,7 +131,11 @@ class Application {
     const count = this.#started++
     const processId = `process-${count % 3}`
     const instanceId = slot < STATIC_SLOTS_FROM ? null : `instance-${slot}`
-    const running = { member: thread(`thread-${count}`, { topology, processId, instanceId }), processId, version: slot === 2 ? 0 : 1 }
+    const running = {
+      member: thread(`thread-${count}`, { topology, processId, instanceId }),
+      processId,
+      version: slot === 2 ? 0 : 1
+    }
     this.running.set(slot, running)
     return running
   }
@@ -114,9 +154,25 @@ const actions = {
   migrate: (application, slot) => void (slot === 0 && application.migrate())
 } satisfies Record<string, (application: Application, slot: number) => void>
 
-const weights = { beat: 12, lag: 4, lose: 4, leave: 2, crash: 1, wait: 6, reload: 2, allowCreate: 3, grow: 1, migrate: 1 }
-const names = Object.entries(weights).flatMap(([name, weight]) => Array.from({ length: weight }, () => name as keyof typeof actions))
-const steps = fc.array(fc.tuple(fc.constantFrom(...names), fc.constantFrom(...SLOTS)), { minLength: 80, maxLength: 120 })
+const weights = {
+  beat: 12,
+  lag: 4,
+  lose: 4,
+  leave: 2,
+  crash: 1,
+  wait: 6,
+  reload: 2,
+  allowCreate: 3,
+  grow: 1,
+  migrate: 1
+}
+const names = Object.entries(weights).flatMap(([name, weight]) =>
+  Array.from({ length: weight }, () => name as keyof typeof actions)
+)
+const steps = fc.array(fc.tuple(fc.constantFrom(...names), fc.constantFrom(...SLOTS)), {
+  minLength: 80,
+  maxLength: 120
+})
 
 test('in any history, a task has one owner, a process holds it once, and the group ends with all tasks assigned', () => {
   const property = fc.property(fc.nat(2), fc.nat(2), steps, (standbys, warmups, history) => {
@@ -140,7 +196,9 @@ test('in any history, a task has one owner, a process holds it once, and the gro
     }).toEqual({
       state: 'Stable',
       active: STATEFUL_TASKS + story.topics.byName('growing')!.partitionCount,
-      copies: STATEFUL_TASKS * Math.min(1 + standbys, new Set(Array.from(running.values(), ({ processId }) => processId)).size)
+      copies:
+        STATEFUL_TASKS *
+        Math.min(1 + standbys, new Set(Array.from(running.values(), ({ processId }) => processId)).size)
     })
   })
   fc.assert(property, { seed: 1071, numRuns: Number(process.env['STREAMS_HISTORIES'] ?? 20), endOnFailure: true })

@@ -45,7 +45,7 @@ export class Owners {
     for (const partition of partitions) {
       const other = owners.get(partition)
       if (other !== undefined && other !== owner) {
-        throw this.#violation( `${partition} is owned by both ${other} and ${owner} in epoch ${epoch}`)
+        throw this.#violation(`${partition} is owned by both ${other} and ${owner} in epoch ${epoch}`)
       }
       owners.set(partition, owner)
       for (const { name, owned, lease, ownedSinceMs = 0 } of this.holders) {

@@ -125,7 +125,11 @@ export class StreamThread {
     const { subtopologyId } = this.#options.topology.subtopologies[0]!
     for (const task of inAnyRole(this.tasks).filter((name) => split(name).topic === subtopologyId))
       this.#restored.set(task, Math.min(CHANGELOG_END, (this.#restored.get(task) ?? 0) + RESTORED_PER_HEARTBEAT))
-    const taskOffsets = Array.from(this.#restored, ([task, offset]) => ({ subtopologyId, partition: split(task).index, offset }))
+    const taskOffsets = Array.from(this.#restored, ([task, offset]) => ({
+      subtopologyId,
+      partition: split(task).index,
+      offset
+    }))
     return { taskOffsets, taskEndOffsets: taskOffsets.map((task) => ({ ...task, offset: CHANGELOG_END })) }
   }
 
@@ -143,11 +147,15 @@ export class StreamThread {
     this.#hold(NO_TASKS)
   }
 
-  #take(response: StreamsGroupHeartbeatResponse, { nodeId, sentMs }: Readonly<Record<'nodeId' | 'sentMs', number>>): void {
+  #take(
+    response: StreamsGroupHeartbeatResponse,
+    { nodeId, sentMs }: Readonly<Record<'nodeId' | 'sentMs', number>>
+  ): void {
     const { memberEpoch: epoch, activeTasks, standbyTasks, warmupTasks } = response
     const { instanceId, siblings, sessionTimeoutMs, rebalanceTimeoutMs, onRevoke } = this.#options
     const { counts, owners } = this.#history
-    if (epoch < Math.max(this.epoch, 1)) throw violation('C1', `${this.memberId} received epoch ${epoch} after epoch ${this.epoch}`)
+    if (epoch < Math.max(this.epoch, 1))
+      throw violation('C1', `${this.memberId} received epoch ${epoch} after epoch ${this.epoch}`)
     if (this.epoch === 0) counts.streamsJoins++
     this.epoch = epoch
     if (activeTasks !== null && standbyTasks !== null && warmupTasks !== null) {

@@ -38,7 +38,9 @@ export class StreamsHistory {
       ({ offset }) => offset
     )
     for (const [offset, increments] of byOffset) {
-      const committed = increments.map(({ transaction }) => transaction).filter(({ outcome }) => outcome === 'committed')
+      const committed = increments
+        .map(({ transaction }) => transaction)
+        .filter(({ outcome }) => outcome === 'committed')
       if (committed.length <= (offset < committedOffset ? 1 : 0)) continue
       const who = committed.map(describeTransaction).join(' and ')
       throw violation('C7', `the offset of ${task} is ${committedOffset}, but record ${offset} was counted by ${who}`)

@@ -135,7 +135,11 @@ export class StreamsWorkload implements Workload {
 
   /** Resolves with true if the topic is known to have at least this many partitions. */
   async #grow(partitions: number): Promise<boolean> {
-    const message = { topics: [{ name: GROWING_TOPIC, count: partitions, assignments: null }], timeoutMs: 1000, validateOnly: false }
+    const message = {
+      topics: [{ name: GROWING_TOPIC, count: partitions, assignments: null }],
+      timeoutMs: 1000,
+      validateOnly: false
+    }
     const response = await this.#admin.ask(this.#admin.client.anyBroker(), { api: CreatePartitionsApi, message })
     const errorCode = response?.results[0]?.errorCode
     return errorCode === ErrorCode.NONE || errorCode === ErrorCode.INVALID_PARTITIONS

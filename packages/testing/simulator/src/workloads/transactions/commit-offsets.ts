@@ -74,7 +74,11 @@ async function sendOffsets(
     const fencedBefore = history.newest(transactionalId)
     const response = await groupCoordinator.ask({ api: TxnOffsetCommitApi, version, message })
     const errorCode = response?.topics[0]?.partitions[0]?.errorCode
-    if (member !== undefined && (errorCode === ErrorCode.UNKNOWN_MEMBER_ID || errorCode === ErrorCode.ILLEGAL_GENERATION)) return 'abort'
+    if (
+      member !== undefined &&
+      (errorCode === ErrorCode.UNKNOWN_MEMBER_ID || errorCode === ErrorCode.ILLEGAL_GENERATION)
+    )
+      return 'abort'
     if (errorCode !== undefined) checkCode('TxnOffsetCommit', errorCode, describeTransaction(transaction))
     if (errorCode === ErrorCode.NONE) {
       history.accepted(transaction, 'TxnOffsetCommit', fencedBefore)
