@@ -22,6 +22,7 @@ import { byTopic, type FetchPosition, partitionText, type TopicPartition } from 
 
 /** The last version that identifies topics by name. */
 export const FETCH_BY_NAME_MAX = 12
+const FETCH_BY_ID = 13
 /** An upper bound for the decompressed size of a valid batch. */
 export const DECOMPRESSED_BYTES_MAX = 512 << 20
 
@@ -44,21 +45,26 @@ export async function fetchRecords(
     readonly partitionBytesMax?: number
     /** Excludes aborted transactions, and reads only up to the last stable offset. */
     readonly readCommitted?: boolean
+    /** Identifies the topics by ID (KIP-516), so that an offset is never applied to a new topic with the same name. */
+    readonly topicIds?: ReadonlyMap<string, string> | undefined
   }
 ): Promise<FetchedPartition[]> {
   await prepareZstd()
-  const { waitMs, bytesMax, partitionBytesMax: partitionMaxBytes = bytesMax } = options
+  const { waitMs, bytesMax, partitionBytesMax: partitionMaxBytes = bytesMax, topicIds } = options
   const topics = byTopic(positions).map(({ name: topic, items }) => ({
     topic,
-    topicId: ZERO_TOPIC_ID,
+    topicId: topicIds?.get(topic) ?? ZERO_TOPIC_ID,
     partitions: items.map(({ partition, offset }) => ({ partition, fetchOffset: offset, partitionMaxBytes }))
   }))
   const isolationLevel = options.readCommitted === true ? 1 : 0
   const request = { maxWaitMs: waitMs, minBytes: 1, maxBytes: bytesMax, isolationLevel, topics }
-  const { responses } = await connection.request(FetchApi, request, { max: FETCH_BY_NAME_MAX, extraMs: waitMs })
+  const versions = topicIds === undefined ? { max: FETCH_BY_NAME_MAX } : { min: FETCH_BY_ID, max: FETCH_BY_ID }
+  const { responses } = await connection.request(FetchApi, request, { ...versions, extraMs: waitMs })
+  const names = new Map(topics.map(({ topic, topicId }) => [topicId, topic]))
   const offsets = new Map(positions.map(({ topic, partition, offset }) => [`${topic}-${partition}`, offset]))
-  return responses.flatMap(({ topic, partitions }) =>
+  return responses.flatMap(({ topic: name, topicId, partitions }) =>
     partitions.map((response) => {
+      const topic = topicIds === undefined ? name : names.get(topicId)!
       const partition = response.partitionIndex
       const from = offsets.get(`${topic}-${partition}`) ?? 0
       const { errorCode, highWatermark, logStartOffset, records, abortedTransactions } = response

@@ -29,6 +29,8 @@ export interface ConsumerOptions extends Isolation {
    * records and reports the gap.
    */
   readonly outOfRange?: (position: FetchPosition, log: { readonly start: number; readonly end: number }) => number
+  /** The IDs of all assigned topics. With them, the consumer never reads from a new topic that has the same name. */
+  readonly topicIds?: ReadonlyMap<string, string>
   /** The size limit for a fetch from one leader. A batch that exceeds the limit is still returned in full. */
   readonly fetchBytesMax?: number
   /** Makes `poll` start the next fetches before it returns. */
@@ -254,11 +256,12 @@ export class Consumer {
   }
 
   async #fetch(slot: FetchSlot): Promise<void> {
-    const { readCommitted = false, fetchBytesMax: bytesMax = DEFAULT_FETCH_BYTES_MAX } = this.#options
+    const { readCommitted = false, fetchBytesMax: bytesMax = DEFAULT_FETCH_BYTES_MAX, topicIds } = this.#options
     const positions = slot.cursors.map(({ position }) => position)
     let results: FetchedPartition[]
     try {
-      results = await fetchRecords(await slot.connection(), positions, { waitMs: WAIT_MS_MAX, bytesMax, readCommitted })
+      const options = { waitMs: WAIT_MS_MAX, bytesMax, readCommitted, topicIds }
+      results = await fetchRecords(await slot.connection(), positions, options)
       if (results.length === 0) throw new KafkaError('the fetch response has no partitions')
     } catch (error) {
       if (error instanceof KafkaError && !slot.isClosed)

@@ -30,8 +30,8 @@ export class InputTopics {
     return (this.names ?? []).filter((name) => !this.#topicIds.has(name))
   }
 
-  topicIdOf(name: string): string | undefined {
-    return this.#topicIds.get(name)
+  get topicIds(): ReadonlyMap<string, string> {
+    return this.#topicIds
   }
 
   /** Returns this task's new partitions. Throws if a topic was deleted, because its positions no longer apply. */

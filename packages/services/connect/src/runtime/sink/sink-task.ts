@@ -40,6 +40,7 @@ export class SinkTask {
     this.#inputs = new InputTopics(parts.context)
     this.#consumer = new Consumer(parts.kafka, {
       readCommitted: true,
+      topicIds: this.#inputs.topicIds,
       prefetch: true,
       fetchBytesMax: FETCH_BYTES_MAX,
       leadersAgeMsMax: DISCOVERY_MS,

@@ -169,7 +169,9 @@ export class InputReader {
       if (this.#closing.signal.aborted) return loop.connection.close()
       const positions = wanted.map(({ place, fetchOffset }) => ({ ...place, offset: fetchOffset }))
       const limits = { bytesMax: FETCH_BYTES_MAX, partitionBytesMax: Math.ceil(shareBytes / 2) }
-      const results = await fetchRecords(loop.connection, positions, { waitMs, ...limits, readCommitted: true })
+      const topicIds = new Map(wanted.map(({ place, topicId }) => [place.topic, topicId]))
+      const options = { waitMs, ...limits, readCommitted: true, topicIds }
+      const results = await fetchRecords(loop.connection, positions, options)
       const byIndex = new Map(wanted.map((partition) => [partition.place.partition, partition]))
       // A former leader may respond after the new one has.
       const current = results.filter(
