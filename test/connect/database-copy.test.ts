@@ -97,7 +97,8 @@ async function untilProgress(database: TestDatabase): Promise<void> {
   await until(`${database.engine} receives rows`, async () => ![before, ''].includes(await count()), 90_000)
 }
 
-const brokerOf = async (name: string) => (await connect().until(name, 'RUNNING')).gregor.broker!
+const brokerOf = async (name: string) =>
+  (await connect().until(name, ({ gregor }) => gregor.memoryBytes !== null)).gregor.broker!
 
 async function untilEventSinksFail(cause: RegExp): Promise<void> {
   for (const name of ['postgres-events', 'mariadb-events'])

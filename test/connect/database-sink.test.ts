@@ -599,8 +599,8 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
 
   describe('validation', () => {
     test('warns about a key that ignores case', async () => {
-      await define('CREATE TABLE cased (id varchar(10) PRIMARY KEY)')
-      expect(await validateSink(databases[engine], { ...upserts, topics: 'cased' })).toMatchObject(
+      await define('CREATE TABLE ignoring (id varchar(10) PRIMARY KEY)')
+      expect(await validateSink(databases[engine], { ...upserts, topics: 'ignoring' })).toMatchObject(
         pick([], [{ message: expect.stringContaining('ignores case'), isWarning: true }])
       )
     })

@@ -84,12 +84,13 @@ async function writeUntil(signal: AbortSignal): Promise<void> {
 
 /** Waits until the connector's current process has written a file, and a random moment longer. Returns its broker. */
 async function untilWriting(): Promise<number> {
-  const before = (await connect.status('lake')).gregor.details['lastFile']
-  const { gregor } = await connect.until(
-    'lake',
-    ({ gregor: { state, details } }) =>
-      state === 'running' && Boolean(details['lastFile']) && details['lastFile'] !== before
-  )
+  const nextFile = ({ gregor: before }: Awaited<ReturnType<ConnectClient['status']>>) =>
+    connect.until(
+      'lake',
+      ({ gregor: { details } }) => Boolean(details['lastFile']) && details['lastFile'] !== before.details['lastFile']
+    )
+  // The first change may be the last report of a process that was killed.
+  const { gregor } = await nextFile(await nextFile(await connect.status('lake')))
   await wait(random.int(200))
   return gregor.broker!
 }

@@ -107,7 +107,7 @@ describe('a database sink and a file sink write each record once', () => {
 
   async function expectAdded(numbers: readonly number[]): Promise<void> {
     expected.push(...numbers)
-    await forSinks((name) => connect.until(name, ({ gregor }) => gregor.state === 'running' && gregor.lag === 0))
+    await forSinks((name) => connect.until(name, ({ gregor }) => gregor.lag === 0))
     const targets = async () => ({ table: await numbersIn('events'), files: sorted(inFiles()) })
     await expectEventually(targets, { table: sorted(expected), files: sorted(expected) })
   }
@@ -210,7 +210,7 @@ describe('a database sink continues at the right offset', () => {
 
   async function expectAdded(numbers: readonly number[]): Promise<void> {
     expected.push(...numbers)
-    await connect.until('orders', ({ gregor }) => gregor.state === 'running' && gregor.lag === 0)
+    await connect.until('orders', ({ gregor }) => gregor.lag === 0)
     await expectEventually(() => numbersIn('orders'), sorted(expected))
   }
 
