@@ -116,6 +116,8 @@ test.concurrent('a static member gets its tasks back after a restart, without a 
 
 test.concurrent('one instance can shut down the whole application', async () => {
   const application = await create('poisoned')
+  // An instance that fails does not leave its group.
+  await application.configure({ 'session.timeout.ms': 8000 })
   const instances = await Promise.all(['a', 'b'].map((name) => application.start(host, name)))
   await Promise.all(instances.map((instance) => runs(instance, PARTITIONS)))
   await application.send(['poison'])

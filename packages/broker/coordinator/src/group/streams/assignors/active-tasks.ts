@@ -18,7 +18,7 @@ export function placeActiveTasks({ tasks, threads, processes }: Model): void {
     })
 
   // In partition order, a member above its quota gives up tasks of every subtopology, not all tasks of the last one.
-  let open = tasks.toSorted((left, right) => left.partition - right.partition)
+  let open = tasks.filter(hasHistory).sort((left, right) => left.partition - right.partition)
   // A task that is warming up has already been promised to that member.
   open = place(open, (task) => task.formerWarmup)
   open = place(open, (task) => task.formerOwner)
@@ -26,7 +26,6 @@ export function placeActiveTasks({ tasks, threads, processes }: Model): void {
   open = place(open, (task) => leastLoaded(task.formerStandbys))
   open = place(open, (task) => leastLoaded(withRecentState(task).map(siblingOf)))
   open = place(open, (task) => leastLoaded(task.reports.map(({ thread }) => siblingOf(thread))))
-  if (open.length === 0) return
 
   // In subtopology order, the tasks of each subtopology are spread over the members.
   const order = new LoadOrder(processes)
@@ -36,6 +35,9 @@ export function placeActiveTasks({ tasks, threads, processes }: Model): void {
     order.addLoad(copies[0]!, 1)
   })
 }
+
+const hasHistory = (task: Task): boolean =>
+  (task.formerOwner ?? task.formerWarmup ?? task.runner ?? task.formerStandbys[0] ?? task.reports[0]) !== undefined
 
 /** The threads whose process has up-to-date state of a task on its disk, or else the most recent state. */
 function withRecentState({ stateful, formerOwner, formerWarmup, formerStandbys, reports }: Task): Thread[] {

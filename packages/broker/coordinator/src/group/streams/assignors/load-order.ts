@@ -14,7 +14,10 @@ export class LoadOrder {
   addLoad(thread: Thread, change: number): void {
     const { threads } = this
     const { process } = thread
-    threads.splice(threads.indexOf(this.#listed[process.rank]!), 1)
+    const listed = this.#listed[process.rank]!
+    // The usual move is from the front to the end. `splice` would allocate an array for each of its two steps.
+    if (threads[0] === listed) threads.shift()
+    else threads.splice(threads.indexOf(listed), 1)
     addLoad(thread, change)
     const least = leastLoadedThread(process)
     this.#listed[process.rank] = least
@@ -25,7 +28,8 @@ export class LoadOrder {
       if (compareLoad(threads[probe]!, least) < 0) low = probe + 1
       else high = probe
     }
-    threads.splice(low, 0, least)
+    if (low === threads.length) threads.push(least)
+    else threads.splice(low, 0, least)
   }
 }
 
