@@ -1,6 +1,5 @@
 // Runs the same applications and tools against Apache Kafka 4.4 and Gregor, and compares the results. The last tests
 // move applications from Kafka to Gregor.
-import { appendFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import kafkajs from 'kafkajs'
@@ -53,11 +52,6 @@ afterAll(() => Promise.all([host?.dispose(), kafka?.dispose(), gregor?.dispose()
 async function onBoth<Result>(id: string, scenario: (application: StreamsApplication) => Promise<Result>) {
   const run = (bootstrap: string) => scenario(new StreamsApplication(bootstrap, id))
   const [onKafka, onGregor] = await Promise.all([run(`127.0.0.1:${kafka.port}`), run(gregor.bootstrap)])
-  if (process.env['DUMP'])
-    appendFileSync(
-      '/tmp/sj-dump.txt',
-      `${id}\nK ${JSON.stringify(onKafka, null, 1)}\nG ${JSON.stringify(onGregor, null, 1)}\n`
-    )
   return { onKafka, onGregor }
 }
 
@@ -378,8 +372,8 @@ describe('kafka-streams-groups', () => {
     ['--describe --group tool --members --verbose', /TARGET-ACTIVE: 0:\[0,1,2,3\]/],
     ['--describe --group unknown', /GroupIdNotFoundException/],
     ['--reset-offsets --group tool --all-input-topics --to-earliest --execute', /inactive/],
-    ['--delete-offsets --group tool --input-topic tool.lines', /subscribed/],
-    ['--delete --group tool', /not empty|not EMPTY/i]
+    ['--delete-offsets --group tool --input-topic tool.lines', /GroupSubscribedToTopicException/],
+    ['--delete --group tool', /GroupNotEmptyException/]
   ])('%s prints the same as on Kafka while the application runs', expectSameOutput)
 
   describe('after the application has stopped', () => {
@@ -455,8 +449,7 @@ describe('an application with group.protocol=streams moves from Kafka to Gregor'
     const server = startProgram(process.execPath, [program, 'server', kafka.propertiesFile])
     try {
       const isChecked = () => server.lines.some((line) => /migration check (?:passed|FAILED)/.test(line))
-      await until('the migration is checked', () => isChecked() || !server.running, 30_000).catch(() => false)
-      if (!isChecked()) throw new Error([...server.lines, ...server.errors].slice(-20).join('\n'))
+      await until('the migration is checked', isChecked, WAIT_MS)
       expect(JSON.parse(await command(`${migrate} --json`)).check).toMatchObject({ verdict: 'passed' })
       await application.write()
       await application.expectExactCounts(host, a)

@@ -7,7 +7,7 @@ import { compileJava, startStreamsJava, streamsVersions } from '../support/java.
 import { inSyncReplicas, kafkaClient, withAdmin } from '../support/kafka.ts'
 import { writeProperties } from '../support/lone-node.ts'
 import type { Program } from '../support/program.ts'
-import { quickStreamsSettings, StreamsApplication } from '../support/streams-application.ts'
+import { isLongRun, quickStreamsSettings, StreamsApplication } from '../support/streams-application.ts'
 import { StreamsHost, WAIT_MS } from '../support/streams-host.ts'
 import { until } from '../support/until.ts'
 
@@ -81,8 +81,8 @@ test('Kafka Streams 4.2, 4.3 and 4.4 count exactly while instances, leaders and 
   await Promise.all(hosts.splice(0).map((host) => host.dispose()))
 }, 480_000)
 
-// The smoke test writes for 90 seconds, so it runs only if STREAMS_SMOKE_TEST is set.
-const smokeTest = process.env['STREAMS_SMOKE_TEST'] === undefined ? test.skip : test
+// The smoke test writes for 90 seconds.
+const smokeTest = isLongRun ? test : test.skip
 
 smokeTest(
   "Kafka's StreamsSmokeTest verifies its results after an instance and each broker were killed",

@@ -222,7 +222,7 @@ const apis: readonly ApiRow<HandlerPorts>[] = [
   row(addRaftVoterHandler, onCluster(cluster.alter)),
   row(removeRaftVoterHandler, onCluster(cluster.alter)),
   row(streamsGroupHeartbeatHandler, streamsGroupHeartbeatAccess),
-  row(streamsGroupDescribeHandler, streamsGroupDescribeAccess),
+  row(streamsGroupDescribeHandler, streamsGroupDescribeAccess, { betweenBrokers: true }),
   row(describeShareGroupOffsetsHandler, describeShareGroupOffsetsAccess),
   row(alterShareGroupOffsetsHandler, alterShareGroupOffsetsAccess),
   row(deleteShareGroupOffsetsHandler, deleteShareGroupOffsetsAccess),

@@ -67,16 +67,16 @@ export const undescribedStreamsGroup = (groupId: string, rejected: Rejection): D
   assignorName: null
 })
 
-/** Internal topics have the partition counts that the coordinator derived, where those are known. */
-function describeTopology({ topology, partitionCounts }: CheckedTopology): DescribedGroup['topology'] {
+/** Once the topology is ready, its internal topics have the partition counts that the coordinator derived. */
+function describeTopology({ topology, partitionCounts, problem }: CheckedTopology): DescribedGroup['topology'] {
   const sized = (topic: TopicInfo): TopicInfo => ({
     ...topic,
-    partitions: partitionCounts.get(topic.name) ?? topic.partitions
+    partitions: problem === undefined ? partitionCounts.get(topic.name)! : topic.partitions
   })
   const subtopologies = topology.subtopologies.map((subtopology) => ({
     subtopologyId: subtopology.subtopologyId,
-    sourceTopics: subtopology.sourceTopics,
-    repartitionSinkTopics: subtopology.repartitionSinkTopics,
+    sourceTopics: subtopology.sourceTopics.toSorted(),
+    repartitionSinkTopics: subtopology.repartitionSinkTopics.toSorted(),
     stateChangelogTopics: subtopology.stateChangelogTopics.map(sized),
     repartitionSourceTopics: subtopology.repartitionSourceTopics.map(sized)
   }))

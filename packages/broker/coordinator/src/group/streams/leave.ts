@@ -54,8 +54,12 @@ function removeMember(
   { cause, responses }: { readonly cause: RemovalCause; readonly responses?: readonly CommittedResponse[] }
 ): void {
   const records = [...dropMember(context, group, memberId, cause), nextEpochRecord(group)]
-  if (group.members.size === 1)
+  if (group.members.size === 1) {
+    // The target of an empty group is already known, so its epoch follows the group's, as in Kafka.
+    const value = { assignmentEpoch: group.epoch + 1, assignmentTimestamp: 0 }
+    records.push({ type: 'streams-target-epoch', group: group.groupId, value })
     context.emit({ type: 'became-empty', group: group.groupId, generation: group.epoch + 1 })
+  }
   appendStreamsChange(context, group.groupId, records, responses)
 }
 

@@ -40,7 +40,7 @@ export function sizeTopology(topology: Topology, topics: Pick<TopicsView, 'byNam
   if (missingSources.length > 0) {
     return unsized(
       MISSING_SOURCE_TOPICS,
-      `Source topics ${summarize(missingSources)} are missing. Create them before you start the application.`
+      `Source topics ${summarize(missingSources)} are missing. Create them before you start the application`
     )
   }
 
