@@ -22,7 +22,7 @@ import { StreamsTranscript } from '../support/streams-requests.ts'
 import { type HeartbeatFields, internalTopic, topologyOf } from '../support/streams.ts'
 import { until } from '../support/until.ts'
 
-const describeLong = isLongRun ? describe : describe.skip
+const longTest = isLongRun ? test : test.skip
 let kafka: KafkaBroker
 let gregor: TestCluster
 let host: StreamsHost
@@ -243,7 +243,7 @@ describe('raw heartbeats and describes get the same responses as on Kafka', () =
     }))
 })
 
-describeLong('an application fails with the same exception as on Kafka', () => {
+describe('an application fails with the same exception as on Kafka', () => {
   const cases: [string, string, (application: StreamsApplication) => Promise<StreamsInstance>, RegExp][] = [
     ['a source topic is missing', 'missing', (application) => application.start(host, 'a'), /missing\.lines/],
     [
@@ -310,7 +310,7 @@ describeLong('an application fails with the same exception as on Kafka', () => {
     ]
   ]
 
-  test.concurrent.each(cases)('if %s', async (_, id, start, cause) => {
+  longTest.each(cases)('if %s', async (_, id, start, cause) => {
     const { onKafka, onGregor } = await onBoth(id, async (application) => (await start(application)).failure())
     const exceptions = (failure: string) => failure.match(/^[\w.]+Exception/gm)
     expect(exceptions(onGregor)).toEqual(exceptions(onKafka))
@@ -405,7 +405,7 @@ describe('an application with group.protocol=streams moves from Kafka to Gregor'
   const program = join(repository, 'bin/gregor.cjs')
   const command = async (line: string) => (await runOk(process.execPath, [program, ...line.split(' ')])).stdout
 
-  test('over a link, which copies its offsets and its state', async () => {
+  longTest('over a link, which copies its offsets and its state', async () => {
     const application = await new StreamsApplication(`127.0.0.1:${kafka.port}`, 'linked').create()
     const onKafka = await application.start(host, 'a')
     await application.write()

@@ -34,57 +34,79 @@ async function bounceBroker(id: number): Promise<void> {
   })
 }
 
-test('Kafka Streams 4.2, 4.3 and 4.4 count exactly while instances, leaders and coordinators are killed', async () => {
-  const runs = await Promise.all(
-    streamsVersions.map(async (version) => {
-      const [survivorHost, victimHost] = [new StreamsHost(version), new StreamsHost(version)]
-      hosts.push(survivorHost, victimHost)
-      const application = await new StreamsApplication(cluster.bootstrap, `version-${version}`).create()
-      const startVictim = () => application.start(victimHost, 'victim')
-      const [survivor, victim] = await Promise.all([
-        application.start(survivorHost, 'survivor', { 'num.stream.threads': 2 }),
-        startVictim()
-      ])
-      await victim.until('it has tasks', ({ active }) => active.length)
-      return { application, survivorHost, survivor, victimHost, startVictim }
-    })
-  )
-  type Run = (typeof runs)[number]
-  /** Returns as soon as the application processes new lines, so that the next fault hits open transactions. */
-  const feed = async ({ application, survivor }: Run): Promise<void> => {
-    const before = (await survivor.status()).lines
-    await survivor.until('it processes more lines', async ({ lines }) => lines > before || application.write(200))
-  }
+test('instances of 4.2, 4.3 and 4.4 count exactly in one group while an instance and the coordinator are killed', async () => {
+  hosts.push(...streamsVersions.map((version) => new StreamsHost(version)))
+  const application = await new StreamsApplication(cluster.bootstrap, 'mixed').create()
+  await application.configure({ 'num.warmup.replicas': 0 })
+  const instances = await Promise.all(hosts.map((host, index) => application.start(host, `instance-${index}`)))
+  await application.reaches('Stable', 3)
+  for (const instance of instances)
+    await instance.until('it processes lines', async ({ lines }) => lines > 0 || application.write())
+  const coordinator = await application.coordinator()
+  await application.write(200)
+  await Promise.all([hosts.splice(1, 1)[0]!.dispose(), killBroker(cluster, coordinator)])
+  await application.write()
+  await application.expectExactCounts(hosts[0]!, instances[0]!)
+  await application.reaches('Stable', 2)
+  await Promise.all([...hosts.splice(0).map((host) => host.dispose()), cluster.start(coordinator)])
+})
 
-  await Promise.all(
-    runs.map(async (run) => {
-      await feed(run)
-      await run.victimHost.crash()
-    })
-  )
-  // Each broker is killed once, so every leader and coordinator is. The first dies while the groups rebalance.
-  const restarts = runs.map((run) => run.startVictim())
-  for (const { id } of cluster.layout.brokers) {
-    await Promise.all(runs.map(feed))
-    await bounceBroker(id)
-  }
-  await Promise.all(restarts)
-  for (const { application, survivorHost, survivor } of runs) {
-    await application.write()
-    await application.expectExactCounts(survivorHost, survivor)
-    const { members } = await application.reaches('Stable', 3)
-    const active = members.flatMap(({ assignment }) => assignment.activeTasks)
-    expect(
-      active.flatMap(({ subtopologyId, partitions }) => partitions.map((each) => `${subtopologyId}_${each}`)).toSorted()
-    ).toEqual(['0_0', '0_1', '0_2', '0_3', '1_0', '1_1', '1_2', '1_3'])
-  }
-  await Promise.all(hosts.splice(0).map((host) => host.dispose()))
-}, 480_000)
+const longTest = isLongRun ? test : test.skip
 
-// The smoke test writes for 90 seconds.
-const smokeTest = isLongRun ? test : test.skip
+longTest(
+  'Kafka Streams 4.2, 4.3 and 4.4 count exactly while instances, leaders and coordinators are killed',
+  async () => {
+    const runs = await Promise.all(
+      streamsVersions.map(async (version) => {
+        const [survivorHost, victimHost] = [new StreamsHost(version), new StreamsHost(version)]
+        hosts.push(survivorHost, victimHost)
+        const application = await new StreamsApplication(cluster.bootstrap, `version-${version}`).create()
+        const startVictim = () => application.start(victimHost, 'victim')
+        const [survivor, victim] = await Promise.all([
+          application.start(survivorHost, 'survivor', { 'num.stream.threads': 2 }),
+          startVictim()
+        ])
+        await victim.until('it has tasks', ({ active }) => active.length)
+        return { application, survivorHost, survivor, victimHost, startVictim }
+      })
+    )
+    type Run = (typeof runs)[number]
+    /** Returns as soon as the application processes new lines, so that the next fault hits open transactions. */
+    const feed = async ({ application, survivor }: Run): Promise<void> => {
+      const before = (await survivor.status()).lines
+      await survivor.until('it processes more lines', async ({ lines }) => lines > before || application.write(200))
+    }
 
-smokeTest(
+    await Promise.all(
+      runs.map(async (run) => {
+        await feed(run)
+        await run.victimHost.crash()
+      })
+    )
+    // Each broker is killed once, so every leader and coordinator is. The first dies while the groups rebalance.
+    const restarts = runs.map((run) => run.startVictim())
+    for (const { id } of cluster.layout.brokers) {
+      await Promise.all(runs.map(feed))
+      await bounceBroker(id)
+    }
+    await Promise.all(restarts)
+    for (const { application, survivorHost, survivor } of runs) {
+      await application.write()
+      await application.expectExactCounts(survivorHost, survivor)
+      const { members } = await application.reaches('Stable', 3)
+      const active = members.flatMap(({ assignment }) => assignment.activeTasks)
+      expect(
+        active
+          .flatMap(({ subtopologyId, partitions }) => partitions.map((each) => `${subtopologyId}_${each}`))
+          .toSorted()
+      ).toEqual(['0_0', '0_1', '0_2', '0_3', '1_0', '1_1', '1_2', '1_3'])
+    }
+    await Promise.all(hosts.splice(0).map((host) => host.dispose()))
+  },
+  480_000
+)
+
+longTest(
   "Kafka's StreamsSmokeTest verifies its results after an instance and each broker were killed",
   async () => {
     const names = 'data echo max min min-suppressed min-raw dif sum sws-raw sws-suppressed cnt avg tagg fk'.split(' ')

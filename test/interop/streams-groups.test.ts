@@ -4,7 +4,13 @@ import kafkajs from 'kafkajs'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { compileJava } from '../support/java.ts'
 import { kafkaClient, withAdmin } from '../support/kafka.ts'
-import { PARTITIONS, quickStreamsSettings, StreamsApplication, vocabulary } from '../support/streams-application.ts'
+import {
+  isLongRun,
+  PARTITIONS,
+  quickStreamsSettings,
+  StreamsApplication,
+  vocabulary
+} from '../support/streams-application.ts'
 import { type Settings, StreamsHost, type StreamsInstance } from '../support/streams-host.ts'
 import { until } from '../support/until.ts'
 
@@ -166,8 +172,10 @@ test.concurrent('an application waits for permission to create its internal topi
   }
 })
 
+const longTest = isLongRun ? test : test.skip
+
 // This test is not concurrent, because it restarts the broker.
-test('an application keeps its offsets when it changes its protocol or its topology', async () => {
+longTest('an application keeps its offsets when it changes its protocol or its topology', async () => {
   const application = await create('changes', { lines: PARTITIONS, other: 2, counts: 1 })
   const classic = {
     'group.protocol': 'classic',

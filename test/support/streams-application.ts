@@ -1,5 +1,6 @@
 import { expect } from '@jest/globals'
 import { ErrorCode } from '@gregor/protocol'
+import { FindCoordinatorApi } from '@gregor/protocol/messages/find-coordinator'
 import { IncrementalAlterConfigsApi } from '@gregor/protocol/messages/incremental-alter-configs'
 import { StreamsGroupDescribeApi } from '@gregor/protocol/messages/streams-group-describe'
 import { kafkaClient, sendByPartition, withAdmin } from './kafka.ts'
@@ -120,6 +121,13 @@ export class StreamsApplication {
     return until(`${this.id} is ${state} with ${memberCount} members`, check, WAIT_MS).catch((cause: Error) => {
       throw new Error(`${cause.message}: ${JSON.stringify(last)}`, { cause })
     })
+  }
+
+  async coordinator(): Promise<number> {
+    const [response] = await this.#atEachBroker((client) =>
+      client.request(FindCoordinatorApi, 3, { key: this.id, keyType: 0 })
+    )
+    return response!.nodeId
   }
 
   /** Skips the brokers that are down. */

@@ -20,6 +20,8 @@ export const streamsGroupDescribeHandler = serve(StreamsGroupDescribeApi, ({ gro
     )
     return { groups: includeAuthorizedOperations ? described.map(withGroupOperations) : described }
   },
-  failed: (failure, { groupIds }) => ({ groups: groupIds.map((groupId) => ({ ...undescribedGroup(groupId, failure), assignorName: null })) }),
+  failed: (failure, { groupIds }) => ({
+    groups: groupIds.map((groupId) => ({ ...undescribedGroup(groupId, failure), assignorName: null }))
+  }),
   errorCodes: (response) => response.groups.map(({ errorCode }) => errorCode)
 }))
