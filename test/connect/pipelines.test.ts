@@ -241,7 +241,10 @@ describe('a database sink continues at the right offset', () => {
     await expectAdded([...(await add(0)), ...(await add(1))])
   })
 
-  afterAll(() => connect.ok('DELETE /connectors/orders').finally(cutter.close))
+  afterAll(async () => {
+    await connect.ok('DELETE /connectors/orders')
+    await cutter.close()
+  })
 
   test.each(['before', 'after'] as const)('if it is killed %s the commit in the database', async (when) => {
     await expectAdded(await killAtCommit(when))

@@ -118,5 +118,9 @@ async function produce(first: number): Promise<void> {
     value: String(first + Math.floor(index / KEYS))
   }))
   await producer.connect()
-  await sendByPartition(producer, { topic: 'events', messages }).finally(() => producer.disconnect())
+  try {
+    await sendByPartition(producer, { topic: 'events', messages })
+  } finally {
+    await producer.disconnect()
+  }
 }
