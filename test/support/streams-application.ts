@@ -90,7 +90,11 @@ export class StreamsApplication {
     const producer = kafkaClient(this.bootstrap).producer({ idempotent: true, maxInFlightRequests: 1 })
     await producer.connect()
     const messages = lines.map((value, index) => ({ partition: index % PARTITIONS, value }))
-    await sendByPartition(producer, { topic: `${this.id}.lines`, messages }).finally(() => producer.disconnect())
+    try {
+      await sendByPartition(producer, { topic: `${this.id}.lines`, messages })
+    } finally {
+      await producer.disconnect()
+    }
   }
 
   countOf(word: string): number {

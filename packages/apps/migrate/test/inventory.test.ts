@@ -26,7 +26,11 @@ const host = new Host()
 afterEach(() => void jest.restoreAllMocks())
 
 async function withRecords(records: readonly Stored[], ...metadata: Buffer[]): Promise<void> {
-  await host.kafka([...internalTopicRecords(...new Set(records.map(({ topic }) => topic))), kafka.acl('alice'), ...metadata])
+  await host.kafka([
+    ...internalTopicRecords(...new Set(records.map(({ topic }) => topic))),
+    kafka.acl('alice'),
+    ...metadata
+  ])
   await writeInternalTopics(host.path('data'), records)
 }
 const dryRun = () => host.migrate({ isDryRun: true })
@@ -46,7 +50,10 @@ describe('gregor migrate', () => {
   })
 
   test.each([0, 1])('checks %i of one streams group if that is the level of streams.version', async (level) => {
-    const group = stored('words', { key: keyOf(17, 'words'), value: Buffer.from('000000000001000000000000000000', 'hex') })
+    const group = stored('words', {
+      key: keyOf(17, 'words'),
+      value: Buffer.from('000000000001000000000000000000', 'hex')
+    })
     await withRecords([group], kafka.feature('streams.version', level))
     expect((await dryRun()).plan.found.groups).toBe(level)
   })

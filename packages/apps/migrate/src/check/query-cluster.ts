@@ -21,7 +21,15 @@ import { ReadShareGroupStateSummaryApi } from '@gregor/protocol/messages/read-sh
 import { ShareGroupDescribeApi } from '@gregor/protocol/messages/share-group-describe'
 import { StreamsGroupDescribeApi } from '@gregor/protocol/messages/streams-group-describe'
 import { DECOMPRESSED_BYTES_MAX } from './entry-replay.ts'
-import { entryId, type EntryKey, type GroupProtocol, type LogInventory, logName, shareStateValue, transactionValue } from './inventory.ts'
+import {
+  entryId,
+  type EntryKey,
+  type GroupProtocol,
+  type LogInventory,
+  logName,
+  shareStateValue,
+  transactionValue
+} from './inventory.ts'
 import { entryKeyOf } from './kafka-keys.ts'
 
 export type SendRequest = <Request, RequestInput, Response, ResponseInput>(

@@ -28,3 +28,5 @@ export type GroupRecord =
   | ConsumerRecord
   | ShareRecord
   | StreamsRecord
+
+export type GroupLevelRecord = Exclude<GroupRecord, { readonly type: 'offset' }>

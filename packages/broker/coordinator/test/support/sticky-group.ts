@@ -66,7 +66,7 @@ export function holders({ members }: StickyInput, ...roles: (keyof Tasks)[]): Ma
 }
 
 /** A reconciled group that some members have then left and others have joined. */
-export const changedGroups: fc.Arbitrary<StickyInput> = fc
+const changedGroups: fc.Arbitrary<StickyInput> = fc
   .record({
     threads: fc.array(fc.tuple(fc.nat(7), fc.constantFrom('stays', 'stays', 'leaves', 'joins')), {
       maxLength: 16,

@@ -1,5 +1,8 @@
 import type { DescribedGroup } from '@gregor/protocol/messages/streams-group-describe'
-import type { StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse } from '@gregor/protocol/messages/streams-group-heartbeat'
+import type {
+  StreamsGroupHeartbeatRequest,
+  StreamsGroupHeartbeatResponse
+} from '@gregor/protocol/messages/streams-group-heartbeat'
 import { type HeartbeatFields, internalTopic, StreamsThread, topologyOf } from '../../../../../test/support/streams.ts'
 import { groupRecordCodec } from '../../src/group/record-codec.ts'
 import type { GroupRecord } from '../../src/group/records.ts'
@@ -43,7 +46,9 @@ export class StreamsStory extends GroupStory {
 
   /** Returns a new coordinator that has loaded these records from their stored form. */
   reload(log: readonly GroupRecord[] = this.log): StreamsStory {
-    const stored = log.map((record) => groupRecordCodec.encode(record)).map(({ key, value }) => groupRecordCodec.decode(key, value)!)
+    const stored = log
+      .map((record) => groupRecordCodec.encode(record))
+      .map(({ key, value }) => groupRecordCodec.decode(key, value)!)
     const next = new StreamsStory(this.#settings, stored, this.topics)
     for (const [name, value] of this.overrides) next.overrides.set(name, value)
     return next
@@ -51,7 +56,14 @@ export class StreamsStory extends GroupStory {
 
   /** Sends a request without passing the response to the thread. */
   send(request: StreamsGroupHeartbeatRequest, version = 1): Answer<StreamsHeartbeatResult> {
-    return this.ask((requestId) => ({ type: 'streams-heartbeat', requestId, request, version, clientId: 'client', clientHost: '/127.0.0.1' }))
+    return this.ask((requestId) => ({
+      type: 'streams-heartbeat',
+      requestId,
+      request,
+      version,
+      clientId: 'client',
+      clientHost: '/127.0.0.1'
+    }))
   }
 
   enter(member: StreamsThread, fields: HeartbeatFields = {}, version = 1): StreamsGroupHeartbeatResponse {
@@ -76,7 +88,12 @@ export class StreamsStory extends GroupStory {
   }
 
   describeStreams(includeTopologyDescription = true, groupId = 'g'): DescribedGroup {
-    return this.ask<DescribedGroup>((requestId) => ({ type: 'streams-describe', requestId, groupId, includeTopologyDescription })).response!
+    return this.ask<DescribedGroup>((requestId) => ({
+      type: 'streams-describe',
+      requestId,
+      groupId,
+      includeTopologyDescription
+    })).response!
   }
 }
 

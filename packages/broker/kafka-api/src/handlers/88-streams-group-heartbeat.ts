@@ -59,7 +59,15 @@ async function refreshJoin(
   first: StreamsHeartbeatResult
 ): Promise<StreamsHeartbeatResult> {
   const { memberEpoch, endpointInformationEpoch } = first.response
-  const request = { ...join, memberEpoch, endpointInformationEpoch, topology: null, activeTasks: null, standbyTasks: null, warmupTasks: null }
+  const request = {
+    ...join,
+    memberEpoch,
+    endpointInformationEpoch,
+    topology: null,
+    activeTasks: null,
+    standbyTasks: null,
+    warmupTasks: null
+  }
   const next = await groups.streamsGroups.heartbeat(request, context.apiVersion, groupClient(context))
   const { response } = next
   if (response.errorCode !== ErrorCode.NONE) return first

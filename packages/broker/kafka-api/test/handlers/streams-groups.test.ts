@@ -26,11 +26,15 @@ async function start(config: Readonly<Record<string, string>> = {}) {
   harness.cluster.addTopic({ name: 'in', leaders: [1, 1] })
   harness.cluster.addTopic({ name: '__consumer_offsets', leaders: [1] })
   harness.cluster.replay([featureRecord(streamsVersion, 1)])
-  harness.cluster.onDelta(({ partitions }) => harness.groups.onTopicsChanged(partitions.map(({ after }) => after.topic)))
+  harness.cluster.onDelta(({ partitions }) =>
+    harness.groups.onTopicsChanged(partitions.map(({ after }) => after.topic))
+  )
   await turn()
   const member = new StreamsThread('m', { topology })
-  const join = async (version = 1) => member.receive(await harness.call(StreamsGroupHeartbeatApi, version, member.joinRequest()))
-  const beat = async (fields = {}) => member.receive(await harness.call(StreamsGroupHeartbeatApi, 1, member.request(fields)))
+  const join = async (version = 1) =>
+    member.receive(await harness.call(StreamsGroupHeartbeatApi, version, member.joinRequest()))
+  const beat = async (fields = {}) =>
+    member.receive(await harness.call(StreamsGroupHeartbeatApi, 1, member.request(fields)))
   const describeGroup = async (version = 1) => {
     const request = { groupIds: ['g'], includeAuthorizedOperations: true, includeTopologyDescription: version > 0 }
     return (await harness.call(StreamsGroupDescribeApi, version, request)).groups[0]!
@@ -40,28 +44,46 @@ async function start(config: Readonly<Record<string, string>> = {}) {
 
 const missing = (text: string) => [{ statusCode: 3, statusDetail: expect.stringContaining(text) }]
 
-test.each([0, 1])("a version %i join creates the internal topics in the client's name, and returns tasks", async (version) => {
-  const { harness, member, join, describeGroup } = await start()
-  expect(await join(version)).toMatchObject({ status: [], topologyDescriptionRequired: version === 1, partitionsByUserEndpoint: [] })
-  expect(member.active).toEqual(['0_0', '0_1'])
-  expect(harness.controller.forwarded).toMatchObject([
-    {
-      from: { principal: 'User:ANONYMOUS' },
-      request: { topics: [{ name: 'log', numPartitions: 2, replicationFactor: -1, configs: [{ name: 'cleanup.policy', value: 'compact' }] }] }
-    }
-  ])
-  expect((await describeGroup(version)).groupState).toBe('Stable')
-})
+test.each([0, 1])(
+  "a version %i join creates the internal topics in the client's name, and returns tasks",
+  async (version) => {
+    const { harness, member, join, describeGroup } = await start()
+    expect(await join(version)).toMatchObject({
+      status: [],
+      topologyDescriptionRequired: version === 1,
+      partitionsByUserEndpoint: []
+    })
+    expect(member.active).toEqual(['0_0', '0_1'])
+    expect(harness.controller.forwarded).toMatchObject([
+      {
+        from: { principal: 'User:ANONYMOUS' },
+        request: {
+          topics: [
+            {
+              name: 'log',
+              numPartitions: 2,
+              replicationFactor: -1,
+              configs: [{ name: 'cleanup.policy', value: 'compact' }]
+            }
+          ]
+        }
+      }
+    ])
+    expect((await describeGroup(version)).groupState).toBe('Stable')
+  }
+)
 
 test('a failed creation is reported in the status, and tried again after two heartbeat intervals', async () => {
   const { harness, time, join, beat } = await start()
-  harness.controller.answers.set(ApiKey.CreateTopics, { topics: [{ name: 'log', errorCode: ErrorCode.INVALID_REPLICATION_FACTOR, errorMessage: 'Too few brokers' }] })
+  harness.controller.answers.set(ApiKey.CreateTopics, {
+    topics: [{ name: 'log', errorCode: ErrorCode.INVALID_REPLICATION_FACTOR, errorMessage: 'Too few brokers' }]
+  })
   expect((await join()).status).toEqual(missing('Topic log could not be created: Too few brokers'))
   harness.controller.answers.clear()
-  await time.advance(9999)
+  time.advance(9999)
   expect((await beat()).status).toEqual(missing('Too few brokers'))
   expect(harness.controller.forwarded).toHaveLength(1)
-  await time.advance(1)
+  time.advance(1)
   await beat()
   expect((await beat()).status).toEqual([])
 })
@@ -72,7 +94,7 @@ test('a join waits two seconds for a slow controller, and does not bring back a 
   const joining = join()
   while (harness.controller.forwarded.length === 0) await turn()
   await beat({ memberEpoch: -1 })
-  await time.advance(2000)
+  time.advance(2000)
   expect(await joining).toMatchObject({ status: missing('log'), heartbeatIntervalMs: 500 })
   expect((await describeGroup()).groupState).toBe('Empty')
 })
@@ -82,7 +104,8 @@ test('while streams groups are disabled, the error explains how to enable them',
   const errorCode = ErrorCode.UNSUPPORTED_VERSION
   expect(await join()).toMatchObject({ errorCode, errorMessage: expect.stringContaining('Add "streams" to') })
   harness.cluster.replay([featureRecord(streamsVersion, 0)])
-  for (const response of [await join(), await describeGroup()]) expect(response).toMatchObject({ errorCode, errorMessage: streamsGroupsAreOff })
+  for (const response of [await join(), await describeGroup()])
+    expect(response).toMatchObject({ errorCode, errorMessage: streamsGroupsAreOff })
 })
 
 describe('with an authorizer', () => {
@@ -95,17 +118,23 @@ describe('with an authorizer', () => {
 
   test('a join needs Describe on the internal topics too', async () => {
     const { join } = await secured('in')
-    expect(await join()).toMatchObject({ errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED, errorMessage: expect.stringContaining('Describe permission on topic log') })
+    expect(await join()).toMatchObject({
+      errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+      errorMessage: expect.stringContaining('Describe permission on topic log')
+    })
   })
 
-  test.each([topic.create, cluster.create])('internal topics are created only with Create on the $resource', async (permission) => {
-    const { harness, join, beat } = await secured('in', 'log')
-    expect((await join()).status).toEqual(missing('does not have Create permission on topic log'))
-    expect(harness.controller.forwarded).toEqual([])
-    allow(harness, permission)
-    await beat()
-    expect((await beat()).status).toEqual([])
-  })
+  test.each([topic.create, cluster.create])(
+    'internal topics are created only with Create on the $resource',
+    async (permission) => {
+      const { harness, join, beat } = await secured('in', 'log')
+      expect((await join()).status).toEqual(missing('does not have Create permission on topic log'))
+      expect(harness.controller.forwarded).toEqual([])
+      allow(harness, permission)
+      await beat()
+      expect((await beat()).status).toEqual([])
+    }
+  )
 
   test('a group is hidden from a client that may not describe a topic of its topology or of its description', async () => {
     const { harness, join, describeGroup } = await secured('in', 'log')
@@ -113,7 +142,12 @@ describe('with an authorizer', () => {
     expect((await describeGroup()).errorCode).toBe(ErrorCode.NONE)
     const nodes = [{ name: 'sink', nodeType: 3, sourceTopics: [], sinkTopic: 'secret', stores: [], successors: [] }]
     const topologyDescription = { subtopologies: [{ subtopologyId: '0', nodes }], globalStores: [] }
-    await harness.call(StreamsGroupTopologyDescriptionUpdateApi, 0, { groupId: 'g', memberId: 'm', topologyEpoch: 0, topologyDescription })
+    await harness.call(StreamsGroupTopologyDescriptionUpdateApi, 0, {
+      groupId: 'g',
+      memberId: 'm',
+      topologyEpoch: 0,
+      topologyDescription
+    })
     const hidden = { errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED, topology: null, members: [] }
     expect(await describeGroup()).toMatchObject(hidden)
     expect((await describeGroup(0)).errorCode).toBe(ErrorCode.NONE)

@@ -10,7 +10,6 @@ import {
 } from '@gregor/protocol/messages/streams-group-describe'
 import * as s from '../schema.ts'
 import { type PartitionLag, totalLag } from './lag.ts'
-import type { GroupState } from './state.ts'
 import { inputTopicsOf, streamsSubscription } from './subscriptions.ts'
 
 const taskFields = {
@@ -73,7 +72,7 @@ export async function describeStreamsGroup(
   return groups[0]
 }
 
-export async function findStreamsGroup(coordinator: Connection, id: string): Promise<GroupState | undefined> {
+export async function findStreamsGroup(coordinator: Connection, id: string) {
   const group = await describeStreamsGroup(coordinator, id)
   if (group === undefined) return undefined
   const subtopologies = group.topology?.subtopologies ?? []
@@ -82,7 +81,7 @@ export async function findStreamsGroup(coordinator: Connection, id: string): Pro
   return {
     id,
     state: group.groupState,
-    type: 'streams',
+    type: 'streams' as const,
     protocol: group.assignorName ?? '',
     subscription: streamsSubscription(group),
     members: group.members.map((member) => ({

@@ -1,6 +1,6 @@
 // A cluster that uses every feature, so that every response is fully populated.
 import { silentLogger, ZERO_TOPIC_ID } from '@gregor/base'
-import { buildRecordBatch, ErrorCode, type Api } from '@gregor/protocol'
+import { buildRecordBatch, ErrorCode } from '@gregor/protocol'
 import { AddOffsetsToTxnApi } from '@gregor/protocol/messages/add-offsets-to-txn'
 import { AddPartitionsToTxnApi } from '@gregor/protocol/messages/add-partitions-to-txn'
 import { AlterClientQuotasApi } from '@gregor/protocol/messages/alter-client-quotas'
@@ -25,6 +25,7 @@ import { SimCluster } from '../../src/world/sim-cluster.ts'
 import { perfectClock } from '../../src/world/sim-process.ts'
 import { Trace } from '../../src/world/trace.ts'
 import { fillStreamsGroup } from './full-streams.ts'
+import type { Link } from './link.ts'
 
 export interface Producer {
   readonly transactionalId: string
@@ -36,14 +37,6 @@ export interface Member {
   readonly groupId: string
   readonly memberId: string
   readonly generationId: number
-}
-
-interface Link {
-  request<Request, RequestInput, Response, ResponseInput>(
-    api: Api<Request, RequestInput, Response, ResponseInput>,
-    version: number,
-    message: RequestInput
-  ): Promise<Response>
 }
 
 /** A partition with a non-zero index. */
@@ -371,7 +364,7 @@ export class FullCluster {
       await this.commit('listeners', { memberId: 'consumer', generationId: memberEpoch })
       return true
     })
-    await fillStreamsGroup(this)
+    await fillStreamsGroup((groupId) => this.coordinator(groupId, 0))
     await this.#until('a worker has partitions', async () => {
       const worker = { groupId: 'workers', memberId: 'worker', memberEpoch: 0, rackId: 'rack' }
       const coordinator = await this.coordinator('workers', 0)

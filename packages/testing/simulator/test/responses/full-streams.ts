@@ -2,7 +2,7 @@
 import { StreamsGroupHeartbeatApi } from '@gregor/protocol/messages/streams-group-heartbeat'
 import { StreamsGroupTopologyDescriptionUpdateApi } from '@gregor/protocol/messages/streams-group-topology-description-update'
 import { internalTopic, StreamsThread, topologyOf } from '../../../../../test/support/streams.ts'
-import type { FullCluster } from './full-cluster.ts'
+import type { Link } from './link.ts'
 
 const groupId = 'streams'
 const stored = { replicationFactor: 2, topicConfigs: [{ key: 'retention.ms', value: '-1' }] }
@@ -45,8 +45,8 @@ const threadOf = (memberId: string): StreamsThread =>
 export const streamsJoin = threadOf('a').joinRequest()
 
 /** Two version 0 members share the tasks at once. The warm-up tasks of a third member never catch up. */
-export async function fillStreamsGroup(full: FullCluster): Promise<void> {
-  const coordinator = await full.coordinator(groupId, 0)
+export async function fillStreamsGroup(coordinatorOf: (groupId: string) => Promise<Link>): Promise<void> {
+  const coordinator = await coordinatorOf(groupId)
   const offsets = (offset: number) => [{ subtopologyId: '1', partition: 1, offset }]
   const threads = ['a', 'b', 'c'].map(threadOf)
   for (const count of [2, 3]) {

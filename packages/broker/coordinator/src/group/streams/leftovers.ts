@@ -2,12 +2,10 @@
 // streams group and, without tombstones in between, a later group of another kind with the same id. The later one wins.
 import { groupTombstones } from '../consumer/member-records.ts'
 import type { GroupContext } from '../context.ts'
-import type { GroupRecord } from '../records.ts'
+import type { GroupLevelRecord } from '../records.ts'
 import type { GroupsState } from '../state.ts'
 import { appendTombstones } from '../tombstones.ts'
 import { streamsGroupTombstones } from './streams-group.ts'
-
-export type GroupLevelRecord = Exclude<GroupRecord, { readonly type: 'offset' }>
 
 export const leftoverKey = (record: GroupLevelRecord): string =>
   JSON.stringify([

@@ -7,7 +7,7 @@ import type { SizedTopology } from './topology/sizing.ts'
 import type { Topology } from './topology/topology.ts'
 
 /** What a member has told this coordinator about the state on its disk. */
-export interface MemberReport {
+interface MemberReport {
   /** The version of the member's heartbeats. */
   readonly version: number
   readonly taskOffsets: TaskOffsets

@@ -14,7 +14,17 @@ test('a group is described with its topology, the derived partition counts, its 
     assignmentEpoch: 2,
     assignorName: 'sticky',
     topology: { subtopologies: [{ sourceTopics: ['in'], stateChangelogTopics: [{ name: 'log', partitions: 2 }] }] },
-    members: [{ memberId: 'a', memberEpoch: 2, rackId: 'r', processId: 'process-a', userEndpoint: { host: 'h' }, assignment, targetAssignment: assignment }]
+    members: [
+      {
+        memberId: 'a',
+        memberEpoch: 2,
+        rackId: 'r',
+        processId: 'process-a',
+        userEndpoint: { host: 'h' },
+        assignment,
+        targetAssignment: assignment
+      }
+    ]
   })
 })
 
@@ -24,16 +34,24 @@ test('a group is listed with the type streams, and the requests for other types 
   story.deleteTopic('in')
   story.enter(thread('a'))
   expect(story.describeStreams().topology?.subtopologies).toHaveLength(1)
-  expect(story.list(['notready'], ['Streams'])).toEqual([{ groupId: 'g', groupState: 'NotReady', groupType: 'streams', protocolType: 'streams' }])
+  expect(story.list(['notready'], ['Streams'])).toEqual([
+    { groupId: 'g', groupState: 'NotReady', groupType: 'streams', protocolType: 'streams' }
+  ])
   expect(story.list([], ['classic', 'consumer', 'share'])).toEqual([])
   for (const described of [story.describe(), story.describeConsumers()])
-    expect(described).toMatchObject({ errorCode: ErrorCode.GROUP_ID_NOT_FOUND, errorMessage: expect.stringContaining('use StreamsGroupDescribe') })
+    expect(described).toMatchObject({
+      errorCode: ErrorCode.GROUP_ID_NOT_FOUND,
+      errorMessage: expect.stringContaining('use StreamsGroupDescribe')
+    })
 })
 
 test('the lag of a group covers all partitions of its source and repartition topics', () => {
   const story = new StreamsStory()
   story.createTopic('moved', 1)
-  const topology = topologyOf({ sourceTopics: ['in'], repartitionSinkTopics: ['moved'] }, { repartitionSourceTopics: [internalTopic('moved', { partitions: 1 })] })
+  const topology = topologyOf(
+    { sourceTopics: ['in'], repartitionSinkTopics: ['moved'] },
+    { repartitionSourceTopics: [internalTopic('moved', { partitions: 1 })] }
+  )
   story.commitOffsets({ in: [5], log: [1] })
   story.start(thread('a', { topology }))
   expect(consumerPositions(story.core.state, story.topics, 'g')).toEqual([
@@ -45,7 +63,9 @@ test('the lag of a group covers all partitions of its source and repartition top
 
 describe('endpoints for interactive queries', () => {
   const at = (host: string) => ({ userEndpoint: { host, port: 80 }, processId: host })
-  const partitionsOf = (tasks: readonly string[]) => [{ topic: 'in', partitions: tasks.map((task) => Number(task.at(-1))) }]
+  const partitionsOf = (tasks: readonly string[]) => [
+    { topic: 'in', partitions: tasks.map((task) => Number(task.at(-1))) }
+  ]
 
   test('are an empty list if no member has one', () => {
     expect(new StreamsStory().enter(thread('a')).partitionsByUserEndpoint).toEqual([])
@@ -66,7 +86,10 @@ describe('endpoints for interactive queries', () => {
   test('list standbys, and drop a member that has left', () => {
     const story = new StreamsStory({ 'group.streams.num.standby.replicas': 1 })
     const [a, b] = story.start(thread('a', at('x')), thread('b', at('y')))
-    expect(story.beat(a, { endpointInformationEpoch: -1 }).partitionsByUserEndpoint![1]).toMatchObject({ activePartitions: partitionsOf(b.active), standbyPartitions: partitionsOf(a.active) })
+    expect(story.beat(a, { endpointInformationEpoch: -1 }).partitionsByUserEndpoint![1]).toMatchObject({
+      activePartitions: partitionsOf(b.active),
+      standbyPartitions: partitionsOf(a.active)
+    })
     story.beat(b, { memberEpoch: -1 })
     expect(story.beat(a).partitionsByUserEndpoint).toHaveLength(1)
   })
@@ -77,7 +100,12 @@ describe('endpoints for interactive queries', () => {
     const fields = { ...at('x'), topology: topologyOf({ sourceTopics: ['in', 'small'] }) }
     const [a] = story.start(thread('a', fields), thread('b', fields))
     expect(story.beat(a, { endpointInformationEpoch: -1 }).partitionsByUserEndpoint).toMatchObject([
-      { activePartitions: [{ topic: 'in', partitions: [0, 1] }, { topic: 'small', partitions: [0] }] }
+      {
+        activePartitions: [
+          { topic: 'in', partitions: [0, 1] },
+          { topic: 'small', partitions: [0] }
+        ]
+      }
     ])
   })
 
@@ -92,11 +120,25 @@ describe('endpoints for interactive queries', () => {
 
 describe('the topology description', () => {
   const descriptionOf = (name: string) => ({
-    subtopologies: [{ subtopologyId: '0', nodes: [{ name, nodeType: 1, sourceTopics: ['in'], sinkTopic: null, stores: [], successors: [] }] }],
+    subtopologies: [
+      {
+        subtopologyId: '0',
+        nodes: [{ name, nodeType: 1, sourceTopics: ['in'], sinkTopic: null, stores: [], successors: [] }]
+      }
+    ],
     globalStores: []
   })
-  const push = (story: StreamsStory, { name = 'source', ...fields }: { name?: string; memberId?: string; groupId?: string; topologyEpoch?: number } = {}) => {
-    const request = { groupId: 'g', memberId: 'a', topologyEpoch: 0, topologyDescription: descriptionOf(name), ...fields }
+  const push = (
+    story: StreamsStory,
+    { name = 'source', ...fields }: { name?: string; memberId?: string; groupId?: string; topologyEpoch?: number } = {}
+  ) => {
+    const request = {
+      groupId: 'g',
+      memberId: 'a',
+      topologyEpoch: 0,
+      topologyDescription: descriptionOf(name),
+      ...fields
+    }
     return story.ask<Rejection>((requestId) => ({ type: 'streams-description', requestId, request })).errorCode
   }
 
@@ -111,7 +153,10 @@ describe('the topology description', () => {
     expect(push(story)).toBe(ErrorCode.NONE)
     story.advance(5000)
     expect(story.beat(a).topologyDescriptionRequired).toBe(false)
-    expect(story.describeStreams()).toMatchObject({ topologyDescription: descriptionOf('source'), topologyDescriptionStatus: 3 })
+    expect(story.describeStreams()).toMatchObject({
+      topologyDescription: descriptionOf('source'),
+      topologyDescriptionStatus: 3
+    })
     expect(story.describeStreams(false)).toMatchObject({ topologyDescription: null, topologyDescriptionStatus: 0 })
   })
 

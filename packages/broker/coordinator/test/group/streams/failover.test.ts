@@ -60,7 +60,11 @@ test('neither a response nor a description shows an assignment before it is comm
   // The append times out, but its records stay in the log and may or may not survive.
   complete(story.held.pop()!.completion, ErrorCode.REQUEST_TIMED_OUT, story.now)
   const retry = story.send(a.request())
-  expect([first.response, retry.response, story.describeStreams().groupState]).toEqual([undefined, undefined, 'Assigning'])
+  expect([first.response, retry.response, story.describeStreams().groupState]).toEqual([
+    undefined,
+    undefined,
+    'Assigning'
+  ])
   story.commit()
   a.receive(retry.response!.response)
   expect(a.active).toHaveLength(2)

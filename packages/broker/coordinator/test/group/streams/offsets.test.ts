@@ -9,10 +9,24 @@ const { NONE, STALE_MEMBER_EPOCH, ILLEGAL_GENERATION, UNKNOWN_MEMBER_ID } = Erro
 
 /** Commits one offset in each of the two ways. Returns the error codes of OffsetCommit and of TxnOffsetCommit. */
 function commit(story: StreamsStory, memberId: string, epoch: number, { task = '0_0', name = 'in' } = {}) {
-  const partitions = [{ partitionIndex: Number(task.at(-1)), committedOffset: 1, committedLeaderEpoch: -1, committedMetadata: '' }]
+  const partitions = [
+    { partitionIndex: Number(task.at(-1)), committedOffset: 1, committedLeaderEpoch: -1, committedMetadata: '' }
+  ]
   const fields = { memberId, generationIdOrMemberEpoch: epoch, topics: [{ name, topicId: ZERO_TOPIC_ID, partitions }] }
-  const request = { ...fields, groupId: 'g', groupInstanceId: null, transactionalId: 't', producerId: 1, producerEpoch: 0 }
-  const { response } = story.ask<TxnOffsetCommitResponse>((requestId) => ({ type: 'txn-offset-commit', requestId, guard: undefined, request }))
+  const request = {
+    ...fields,
+    groupId: 'g',
+    groupInstanceId: null,
+    transactionalId: 't',
+    producerId: 1,
+    producerEpoch: 0
+  }
+  const { response } = story.ask<TxnOffsetCommitResponse>((requestId) => ({
+    type: 'txn-offset-commit',
+    requestId,
+    guard: undefined,
+    request
+  }))
   return [story.commitError({}, fields), response!.topics[0]!.partitions[0]!.errorCode]
 }
 
@@ -25,7 +39,9 @@ test('a commit needs a member, its epoch and OffsetCommit version 9', () => {
   expect(commit(story, 'a', a.epoch)).toEqual(accepted)
   expect(commit(story, 'a', a.epoch + 1)).toEqual(stale)
   expect(commit(story, 'b', a.epoch)).toEqual([UNKNOWN_MEMBER_ID, UNKNOWN_MEMBER_ID])
-  expect(story.commitError({ in: [1] }, { memberId: 'a', generationIdOrMemberEpoch: a.epoch, version: 8 })).toBe(ErrorCode.UNSUPPORTED_VERSION)
+  expect(story.commitError({ in: [1] }, { memberId: 'a', generationIdOrMemberEpoch: a.epoch, version: 8 })).toBe(
+    ErrorCode.UNSUPPORTED_VERSION
+  )
 })
 
 test('an administrator can commit only while the group is empty, and a producer without a member at any time', () => {
@@ -71,8 +87,17 @@ test('a member fetches offsets with its epoch', () => {
   const story = new StreamsStory()
   const [a] = story.start(thread('a'))
   const fetch = (memberId: string, memberEpoch: number) =>
-    story.ask<OffsetFetchResponseGroup>((requestId) => ({ type: 'offset-fetch', requestId, requireStable: false, group: { groupId: 'g', memberId, memberEpoch, topics: null } })).errorCode
-  expect([fetch('a', a.epoch), fetch('a', 1), fetch('b', a.epoch)]).toEqual([NONE, STALE_MEMBER_EPOCH, UNKNOWN_MEMBER_ID])
+    story.ask<OffsetFetchResponseGroup>((requestId) => ({
+      type: 'offset-fetch',
+      requestId,
+      requireStable: false,
+      group: { groupId: 'g', memberId, memberEpoch, topics: null }
+    })).errorCode
+  expect([fetch('a', a.epoch), fetch('a', 1), fetch('b', a.epoch)]).toEqual([
+    NONE,
+    STALE_MEMBER_EPOCH,
+    UNKNOWN_MEMBER_ID
+  ])
 })
 
 test('a group and the offsets of its input topics can be deleted only when it is empty, and nothing remains', () => {
@@ -80,10 +105,19 @@ test('a group and the offsets of its input topics can be deleted only when it is
   story.commitOffsets({ in: [1, 2], log: [3] })
   const [a] = story.start(thread('a'))
   const remove = (topic: string) => story.deleteOffsets(topic, 0).response!.topics[0]!.partitions[0]!.errorCode
-  expect([remove('in'), remove('log'), story.deleteGroup().errorCode]).toEqual([ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC, NONE, ErrorCode.NON_EMPTY_GROUP])
+  expect([remove('in'), remove('log'), story.deleteGroup().errorCode]).toEqual([
+    ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC,
+    NONE,
+    ErrorCode.NON_EMPTY_GROUP
+  ])
   story.beat(a, { memberEpoch: -1 })
   expect([remove('in'), story.deleteGroup().errorCode]).toEqual([NONE, NONE])
-  expect([story.list(), story.offsets(), story.core.state.streamsSoftState.size, story.timerCount]).toEqual([[], {}, 0, 1])
+  expect([story.list(), story.offsets(), story.core.state.streamsSoftState.size, story.timerCount]).toEqual([
+    [],
+    {},
+    0,
+    1
+  ])
 })
 
 test('the offsets of input topics expire only when the group is empty, and then the group expires too', () => {

@@ -127,7 +127,7 @@ describe('after any change of members', () => {
   test('the result does not depend on the order of the input, and a second run changes nothing', () => {
     forChangedGroups((group) => {
       const { assignments } = assignSticky(group)
-      const subtopologies = new Map([...group.subtopologies].reverse())
+      const subtopologies = new Map([...group.subtopologies].toReversed())
       expect(assignSticky({ ...group, subtopologies, members: group.members.toReversed() }).assignments).toEqual(
         assignments
       )
