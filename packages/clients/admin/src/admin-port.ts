@@ -20,6 +20,8 @@ type Call = Target & Omit<AdminRequest, 'needsLogin'>
 
 /** A node responds with this HTTP status if the request was meant for another cluster. */
 const MISDIRECTED = 421
+const UNAUTHORIZED = 401
+const LOGIN_ADVICE = 'in the file that --command-config names.'
 
 /** Calls a JSON route on the target's admin port. Resolves with the body and the node that responded. */
 // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- the caller states the type of the route's body
@@ -45,7 +47,11 @@ export async function callAdminPort<Body>(
       failure ??= `${where} responded: ${message?.replace(/\.$/, '') ?? `HTTP status ${status}`}`
       continue
     }
-    rejection ??= errorOf(status, message)
+    // The server's advice is meant for people who use curl.
+    rejection ??= errorOf(
+      status,
+      status === UNAUTHORIZED ? message.replace(/for example with curl.*/, LOGIN_ADVICE) : message
+    )
     // If one broker rejects a change, do not retry the change on another broker.
     if (call.method === 'POST') break
   }

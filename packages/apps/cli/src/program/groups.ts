@@ -6,7 +6,7 @@ export function addGroups(program: Command): void {
   const groups = family(
     program,
     'groups',
-    'list, describe and delete consumer groups and share groups, and reset their offsets'
+    'list, describe and delete consumer, share and streams groups, and reset their offsets'
   )
   clusterCommand(groups, 'list', 'list the groups of all coordinators, with their lag').action(
     clusterAction(async () => (await import('../commands/groups/list.ts')).list)

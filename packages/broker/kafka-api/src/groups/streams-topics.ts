@@ -12,6 +12,8 @@ export class StreamsTopics {
   readonly #inFlight = new Map<string, Promise<void>>()
   /** The reason for each recent failure. A topic is not tried again before `retryAtMs`. */
   readonly #failures = new Map<string, { readonly message: string; readonly retryAtMs: number }>()
+  /** The last problem that was reported to a member of each group, for as long as the member keeps trying. */
+  readonly #reported = new Map<string, { readonly problem: string; readonly expiresAtMs: number }>()
 
   constructor(ports: Ports) {
     this.#ports = ports
@@ -21,6 +23,7 @@ export class StreamsTopics {
   async create({ topics, retryMs }: Missing, context: RequestContext, groupId: string): Promise<void> {
     const nowMs = this.#ports.clock.monotonicMs()
     for (const [name, { retryAtMs }] of this.#failures) if (retryAtMs <= nowMs) this.#failures.delete(name)
+    for (const [id, { expiresAtMs }] of this.#reported) if (expiresAtMs <= nowMs) this.#reported.delete(id)
     const due = topics.filter(
       ({ name }) => !this.#inFlight.has(name) && !this.#failures.has(name) && context.whyNotCreate?.(name) === undefined
     )
@@ -40,11 +43,19 @@ export class StreamsTopics {
   }
 
   /** Explains why the first topic that has a problem was not created. Returns undefined if no problem is known. */
-  problemOf({ topics }: Missing, context: RequestContext): string | undefined {
+  problemOf({ topics, retryMs }: Missing, context: RequestContext, groupId: string): string | undefined {
     for (const { name } of topics) {
       const reason = context.whyNotCreate?.(name) ?? this.#failures.get(name)?.message
-      if (reason !== undefined) return `Topic ${name} could not be created: ${reason}`
+      if (reason === undefined) continue
+      const problem = `Topic ${name} could not be created: ${reason}`
+      this.#reported.set(groupId, { problem, expiresAtMs: this.#ports.clock.monotonicMs() + retryMs })
+      return problem
     }
     return undefined
+  }
+
+  recentProblemOf(groupId: string): string | undefined {
+    const { problem, expiresAtMs = 0 } = this.#reported.get(groupId) ?? {}
+    return this.#ports.clock.monotonicMs() < expiresAtMs ? problem : undefined
   }
 }

@@ -33,12 +33,12 @@ export const streamsGroupHeartbeatHandler = serve(StreamsGroupHeartbeatApi, (por
     const first = await ports.groups.streamsGroups.heartbeat(request, context.apiVersion, groupClient(context))
     if (first.missing === undefined) return first.response
     const creation = ports.streamsTopics.create(first.missing, context, request.groupId)
-    if (request.memberEpoch !== 0) return withCreationProblem(ports, first, context)
+    if (request.memberEpoch !== 0) return withCreationProblem(ports, first, context, request.groupId)
     await new Promise<void>((resolve) => {
       const timer = ports.scheduler.after(TOPICS_WAIT_MS, resolve)
       void creation.then(() => timer.cancel()).then(resolve)
     })
-    return withCreationProblem(ports, await refreshJoin(ports, request, context, first), context)
+    return withCreationProblem(ports, await refreshJoin(ports, request, context, first), context, request.groupId)
   },
   failed: (failure) => ({
     ...failure,
@@ -85,9 +85,10 @@ async function refreshJoin(
 function withCreationProblem(
   { streamsTopics }: Ports,
   { response, missing }: StreamsHeartbeatResult,
-  context: RequestContext
+  context: RequestContext,
+  groupId: string
 ): StreamsGroupHeartbeatResponse {
-  const problem = missing && streamsTopics.problemOf(missing, context)
+  const problem = missing && streamsTopics.problemOf(missing, context, groupId)
   if (problem === undefined) return response
   const status = (response.status ?? []).map(({ statusCode, statusDetail }) => ({
     statusCode,

@@ -74,11 +74,12 @@ test.each([0, 1])(
 )
 
 test('a failed creation is reported in the status, and tried again after two heartbeat intervals', async () => {
-  const { harness, time, join, beat } = await start()
+  const { harness, time, join, beat, describeGroup } = await start()
   harness.controller.answers.set(ApiKey.CreateTopics, {
     topics: [{ name: 'log', errorCode: ErrorCode.INVALID_REPLICATION_FACTOR, errorMessage: 'Too few brokers' }]
   })
   expect((await join()).status).toEqual(missing('Topic log could not be created: Too few brokers'))
+  expect((await describeGroup(1)).notReadyReason).toMatch(/missing: log\. Topic log could not be created: Too few/)
   harness.controller.answers.clear()
   time.advance(9999)
   expect((await beat()).status).toEqual(missing('Too few brokers'))

@@ -23,24 +23,16 @@ export function streamsFindings({
   return state === 'Stable' ? withoutStandbys(id, streams) : []
 }
 
-function whyNotReady({ missingSourceTopics, missingInternalTopics }: Streams): Pick<StreamsFinding, 'detail' | 'todo'> {
+function whyNotReady({ missingSourceTopics, notReadyReason }: Streams): Pick<StreamsFinding, 'detail' | 'todo'> {
   if (missingSourceTopics.length > 0) {
     return {
       detail: `source topics are missing (${some(missingSourceTopics)})`,
       todo: 'create them with `gregor topics create`, and restart the application if it has stopped'
     }
   }
-  const checkCounts =
-    'that joined topics have the same number of partitions, and that no source topic has gained partitions'
-  if (missingInternalTopics.length > 0) {
-    return {
-      detail: `internal topics have not been created (${some(missingInternalTopics)})`,
-      todo: `see the application's log for the reason. Check that its user may create topics, that there are enough brokers for its \`replication.factor\`, ${checkCounts}`
-    }
-  }
   return {
-    detail: 'all of its topics exist, so their partition counts probably do not fit the topology',
-    todo: `see the application's log for the topic. Check ${checkCounts}`
+    detail: notReadyReason?.replace(/\.$/, '') ?? "the application's log has the reason",
+    todo: 'remove the cause, and restart the application if it has stopped'
   }
 }
 

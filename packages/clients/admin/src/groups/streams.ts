@@ -28,6 +28,7 @@ const subtopologyFields = {
 
 const streamsFields = {
   processes: s.array(s.object({ id: s.string(), endpoint: s.nullable(s.string()), members: s.array(s.string()) })),
+  notReadyReason: s.nullable(s.string('Null if the group is ready, and in Apache Kafka.')),
   missingSourceTopics: s.array(s.string()),
   missingInternalTopics: s.array(s.string())
 }
@@ -100,6 +101,7 @@ export async function findStreamsGroup(coordinator: Connection, id: string) {
         tasks: tasksOf(subtopology, group.members, counts)
       })),
       processes: processesOf(group.members),
+      notReadyReason: group.notReadyReason ?? null,
       missingSourceTopics: missing(subtopologies.flatMap(({ sourceTopics }) => sourceTopics)),
       missingInternalTopics: missing(subtopologies.flatMap(internalTopicsOf))
     }

@@ -11,6 +11,7 @@ function check(state: string, changes: Partial<Streams>, ids = ['app']) {
   const streams = {
     subtopologies: [stateful],
     processes,
+    notReadyReason: null,
     missingSourceTopics: [],
     missingInternalTopics: [],
     ...changes
@@ -38,8 +39,8 @@ test.each([
 
 test.each([
   [{ missingSourceTopics: ['in'], missingInternalTopics: ['log'] }, 'source topics are missing (in)'],
-  [{ missingInternalTopics: ['log'] }, 'internal topics have not been created (log)'],
-  [{}, 'partition counts']
+  [{ missingInternalTopics: ['log'], notReadyReason: 'a has 2, b has 3.' }, 'a has 2, b has 3'],
+  [{}, "the application's log"]
 ])('names the cause if a group is not ready: %j', (changes, cause) => {
   expect(check('NotReady', changes)).toMatchObject([
     { condition: 'streams-not-ready', detail: expect.stringContaining(cause) }

@@ -44,6 +44,8 @@ export interface DescribedGroup {
   readonly topologyDescriptionStatus: number
   /** v1 */
   readonly assignorName: string | null
+  /** tag 10000 */
+  readonly notReadyReason: string | null
 }
 
 export interface DescribedGroupInput {
@@ -59,6 +61,7 @@ export interface DescribedGroupInput {
   readonly topologyDescription?: TopologyDescriptionInput | null | undefined
   readonly topologyDescriptionStatus?: number | undefined
   readonly assignorName?: string | null | undefined
+  readonly notReadyReason?: string | null | undefined
 }
 
 export interface Topology {
@@ -268,8 +271,21 @@ export function decodeDescribedGroup(reader: Reader, version: number): Described
   const topologyDescription: TopologyDescription | null = version >= 1 ? (reader.structPresent() ? decodeTopologyDescription(reader, version) : null) : null
   const topologyDescriptionStatus: number = version >= 1 ? reader.int8() : 0
   const assignorName: string | null = version >= 1 ? reader.compactNullableString() : null
-  reader.skipTaggedFields()
-  return { errorCode, errorMessage, groupId, groupState, groupEpoch, assignmentEpoch, topology, members, authorizedOperations, topologyDescription, topologyDescriptionStatus, assignorName }
+  let notReadyReason: string | null = null
+  for (let left = reader.taggedFieldCount(), tag = -1; left > 0; left--) {
+    tag = reader.tag(tag)
+    const end = reader.taggedFieldEnd()
+    switch (tag) {
+      case 10000: {
+        notReadyReason = reader.compactNullableString()
+        reader.finishTaggedField(end)
+        break
+      }
+      default:
+        reader.skipTaggedField(end)
+    }
+  }
+  return { errorCode, errorMessage, groupId, groupState, groupEpoch, assignmentEpoch, topology, members, authorizedOperations, topologyDescription, topologyDescriptionStatus, assignorName, notReadyReason }
 }
 
 export function encodeDescribedGroup(writer: Writer, message: DescribedGroupInput, version: number): void {
@@ -312,7 +328,16 @@ export function encodeDescribedGroup(writer: Writer, message: DescribedGroupInpu
   if (version >= 1) {
     writer.compactNullableString(assignorName)
   }
-  writer.uvarint(0)
+  const notReadyReason = message.notReadyReason ?? null
+  {
+    const hasNotReadyReason = notReadyReason !== null
+    writer.uvarint((hasNotReadyReason ? 1 : 0))
+    if (hasNotReadyReason) {
+      const start = writer.beginTaggedField(10000)
+      writer.compactNullableString(notReadyReason)
+      writer.finishTaggedField(start)
+    }
+  }
 }
 
 export function decodeTopology(reader: Reader, version: number): Topology {

@@ -145,10 +145,13 @@ export function unregistrationProblem(
     return refusal(ErrorCode.CONTROLLER_ID_NOT_REGISTERED, `Controller ID ${nodeId} is not currently registered.`)
   if (member.voter || isVoter(conf, nodeId))
     return invalid(
-      `Controller ${nodeId} is a voter. Remove it from the voters first: gregor quorum remove-voter ${nodeId}`
+      `Controller ${nodeId} is a voter. Stop it, and remove it from the voters first: gregor quorum remove-voter ${nodeId}`
     )
   if (isBroker) return invalid(`Node ${nodeId} is a registered broker. Remove it with: gregor brokers remove ${nodeId}`)
-  if (alive) return invalid(`Controller ${nodeId} is running, and it would register again immediately. Stop it first`)
+  if (alive)
+    return invalid(
+      `Controller ${nodeId} is running, and it would register again immediately. Stop it first. If it has just stopped, try again in a few seconds`
+    )
   return undefined
 }
 

@@ -41,6 +41,7 @@ export function describeStreamsGroup(context: GroupContext, input: StreamsDescri
       isClassic: false
     }
   })
+  const checked = header.topology && checkTopology(context, groupId, header.topology)
   context.respond(requestId, {
     errorCode: ErrorCode.NONE,
     errorMessage: null,
@@ -51,11 +52,12 @@ export function describeStreamsGroup(context: GroupContext, input: StreamsDescri
     ),
     groupEpoch: header.epoch,
     assignmentEpoch: header.assignmentEpoch,
-    topology: header.topology === undefined ? null : describeTopology(checkTopology(context, groupId, header.topology)),
+    topology: checked === undefined ? null : describeTopology(checked),
     members,
     authorizedOperations: OPERATIONS_NOT_REQUESTED,
     ...(input.includeTopologyDescription ? descriptionOf(soft?.description) : NO_DESCRIPTION),
-    assignorName: ASSIGNOR_NAME
+    assignorName: ASSIGNOR_NAME,
+    notReadyReason: checked?.problem?.statusDetail ?? null
   })
 }
 
@@ -64,7 +66,8 @@ export const undescribedStreamsGroup = (groupId: string, rejected: Rejection): D
   ...NO_DESCRIPTION,
   topology: null,
   members: [],
-  assignorName: null
+  assignorName: null,
+  notReadyReason: null
 })
 
 /** Once the topology is ready, its internal topics have the partition counts that the coordinator derived. */

@@ -1,4 +1,17 @@
-import { api, array, bool, int16, int32, int64, int8, nested, string, struct, uint16 } from '../schema.ts'
+import {
+  api,
+  array,
+  bool,
+  FIRST_OWN_TAG,
+  int16,
+  int32,
+  int64,
+  int8,
+  nested,
+  string,
+  struct,
+  uint16
+} from '../schema.ts'
 
 const keyValue = struct('KeyValue', [string('key', '0+'), string('value', '0+')])
 
@@ -116,7 +129,9 @@ export const streamsGroupDescribe = api({
         int32('authorizedOperations', '0+', { default: -2147483648 }),
         nested('topologyDescription', '1+', topologyDescription, { nullable: '1+', default: null }),
         int8('topologyDescriptionStatus', '1+', { default: 0 }),
-        string('assignorName', '1+', { nullable: '1+', default: null, ignorable: true })
+        string('assignorName', '1+', { nullable: '1+', default: null, ignorable: true }),
+        // Why the group is not ready. Kafka does not have this field, and skips it.
+        string('notReadyReason', '0+', { nullable: '0+', tag: FIRST_OWN_TAG, default: null, ignorable: true })
       ])
     )
   ]
