@@ -50,12 +50,12 @@ function kept(schema: Schema, fields: Fields): Fields {
 
 /** In a streams group, each active task has one assignment epoch, and the tasks in other roles have none. */
 function withTaskEpochs(fields: Fields): Fields {
-  for (const [name, lists] of Object.entries(fields).filter(([key]) => key.includes('Tasks')))
-    for (const list of lists as Fields[])
-      if ('assignmentEpochs' in list)
-        list['assignmentEpochs'] = name.startsWith('active')
-          ? (list['partitions'] as number[]).map((partition) => partition + 1)
-          : null
+  for (const [name, lists] of Object.entries(fields).filter(([key]) => key.includes('Tasks'))) {
+    for (const list of (lists as Fields[]).filter((each) => 'assignmentEpochs' in each)) {
+      const epochs = (list['partitions'] as number[]).map((partition) => partition + 1)
+      list['assignmentEpochs'] = name.startsWith('active') ? epochs : undefined
+    }
+  }
   return fields
 }
 
