@@ -43,21 +43,21 @@ process.exit(0)
 
 async function measure(cluster, application) {
   const { instance, firstMs } = await firstRecord(cluster, application)
-  let second
-  const joinMs = await timed(async () => {
-    second = await startInstance(cluster, application, 'second')
-    await eventually(() => stableAt(cluster, application, 2))
+  const second = await startInstance(cluster, application, 'second')
+  // On Gregor, a group is already stable while its tasks warm up, so the state does not show that they have moved.
+  await eventually(async () => {
+    const [left, right] = await Promise.all([instance.status(), second.status()])
+    return left.active.length === right.active.length
   })
-  const coordinator = await stableAt(cluster, application, 2)
+  const coordinator = await eventuallyStable(cluster, application)
   const failoverMs = await timed(async () => {
     await cluster.endOne(coordinator, 'SIGKILL')
-    await eventually(() => stableAt(cluster, application, 2))
+    await eventuallyStable(cluster, application)
   })
   await Promise.all([instance.close(), second.close(), cluster.startOne(coordinator)])
   await eventually(() => isInSync(cluster, { name: '__consumer_offsets' }))
   return {
     'from the start of a new application to its first processed record, ms': firstMs,
-    'from the start of a second instance to a stable group, ms': joinMs,
     'from killing the coordinator to a stable group, ms': failoverMs
   }
 }
@@ -75,6 +75,12 @@ async function firstRecord(cluster, application) {
     await eventually(async () => (await instance.status()).lines > 0)
   })
   return { instance, firstMs }
+}
+
+async function eventuallyStable(cluster, application) {
+  let coordinator
+  await eventually(async () => (coordinator = await stableAt(cluster, application, 2)))
+  return coordinator
 }
 
 /** Returns the id of the coordinator if the group is stable and has that many members. */
