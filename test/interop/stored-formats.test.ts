@@ -42,7 +42,9 @@ function kept(schema: Schema, fields: Fields): Fields {
     schema.name.startsWith('Streams')
       ? droppedStreamsFields.test(name)
       : droppedFields.has(name) || (name === 'state' && schema.name.startsWith('ShareGroup'))
-  const json = JSON.stringify(fields, (name, value: unknown) =>
+  // Kafka's JSON omits a tagged field that has its default value.
+  const present = { ...fields, lastAssignmentConfigs: fields['lastAssignmentConfigs'] ?? undefined }
+  const json = JSON.stringify(present, (name, value: unknown) =>
     isDropped(name) ? undefined : name === 'transactionPartitions' ? (value ?? []) : value
   )
   return JSON.parse(json) as Fields
