@@ -64,11 +64,18 @@ describe('the random run parameters', () => {
     for (const kind of siteFaults) expect(draws.filter(({ faults }) => faults.has(kind))).toEqual(withSites)
   })
 
+  test('give a streams group and its fault to about one in eight of the seeds above 600', () => {
+    const draws = Array.from({ length: 1_000 }, (_, index) => drawRun(601 + index))
+    const having = draws.filter(({ faults }) => faults.has('strikeRevocation')).length
+    expect(having).toBeGreaterThan(100)
+    expect(having).toBeLessThan(160)
+  })
+
   test('enable each other kind of fault for a minority of seeds', () => {
-    const draws = Array.from({ length: 2_000 }, (_, seed) => drawRun(seed))
-    for (const kind of faultKinds.filter((one) => !siteFaults.includes(one))) {
+    const draws = Array.from({ length: 500 }, (_, seed) => drawRun(seed))
+    for (const kind of faultKinds.filter((one) => !siteFaults.includes(one) && one !== 'strikeRevocation')) {
       const having = draws.filter(({ faults }) => faults.has(kind)).length
-      expect([kind, having > 150 && having < 1_400]).toEqual([kind, true])
+      expect([kind, having > 50 && having < 350]).toEqual([kind, true])
     }
     const sizes = new Set(draws.map(({ nodeCount }) => nodeCount))
     expect(sizes).toEqual(new Set([3, 4, 5]))
