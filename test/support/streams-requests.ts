@@ -41,7 +41,7 @@ export class StreamsTranscript {
       ...request,
       includeTopologyDescription: false
     })
-    const { errorMessage: _, members, ...group } = groups[0]!
+    const { errorMessage: _, notReadyReason: _reason, members, ...group } = groups[0]!
     this.entries.push({
       ...group,
       members: members.toSorted((left, right) => left.memberId.localeCompare(right.memberId))
