@@ -5,5 +5,5 @@ export const streamsGroupTargetAssignmentMetadataValue = data({
   name: 'StreamsGroupTargetAssignmentMetadataValue',
   versions: '0',
   flexible: '0+',
-  fields: [int32('assignmentEpoch', '0+'), int64('assignmentTimestamp', '0+', { default: 0, tag: 0 })]
+  fields: [int32('assignmentEpoch', '0+'), int64('assignmentTimestamp', '0+', { default: 0, tag: 0, ignorable: true })]
 })
