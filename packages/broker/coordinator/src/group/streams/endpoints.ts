@@ -1,20 +1,21 @@
 import { addressText } from '@gregor/base'
-import type { Endpoint, TaskIds, TopicPartition } from '@gregor/protocol/messages/streams-group-heartbeat'
-import { namedLists } from '../consumer/assignment.ts'
+import type { Endpoint, TopicPartition } from '@gregor/protocol/messages/streams-group-heartbeat'
+import type { TopicsView } from '../cluster-view.ts'
+import { namedLists, union } from '../consumer/assignment.ts'
 import { hash53 } from '../consumer/subscriptions.ts'
 import type { GroupContext } from '../context.ts'
 import type { Heartbeat } from './admit.ts'
-import { taskLists, taskSetOf } from './assignors/tasks.ts'
+import type { Tasks } from './assignors/tasks.ts'
 import type { StreamsAssignment, StreamsMember } from './records.ts'
-import type { Endpoints } from './soft-state.ts'
+import type { CheckedTopology, EndpointEntry, Endpoints } from './soft-state.ts'
 import { partitionsOfTasks } from './task-sets.ts'
 
 const EPOCH_MAX = 2 ** 31 - 1
 
 interface Host {
   readonly userEndpoint: Endpoint
-  readonly active: TaskIds[]
-  readonly standby: TaskIds[]
+  /** The tasks of each thread. */
+  readonly assignments: Tasks[]
 }
 
 /** Returns the partitions behind each endpoint for interactive queries, including the changes of this heartbeat. */
@@ -28,35 +29,54 @@ export function endpointsOf(context: GroupContext, heartbeat: Heartbeat, current
 }
 
 /** Clients only echo the epoch. It is a hash of the content, so it means the same to every coordinator. */
-function computeEndpoints(
-  { cluster: { topics } }: GroupContext,
-  heartbeat: Heartbeat,
-  current: StreamsAssignment
-): Endpoints {
-  const partitionsOf = (tasks: readonly TaskIds[]): TopicPartition[] =>
-    namedLists(topics, partitionsOfTasks(heartbeat.checked.topology, topics, taskSetOf(tasks))).map(
+function computeEndpoints(context: GroupContext, heartbeat: Heartbeat, current: StreamsAssignment): Endpoints {
+  const { group, checked } = heartbeat
+  const soft = context.streamsSoftStateOf(group.groupId)
+  const hosts = hostsOf(heartbeat, current)
+  const entries = new Map<string, EndpointEntry>()
+  for (const address of [...hosts.keys()].sort()) {
+    const host = hosts.get(address)!
+    const known = soft.endpointEntries.get(address)
+    const isCurrent =
+      known?.checked === checked &&
+      known.assignments.length === host.assignments.length &&
+      known.assignments.every((tasks, index) => tasks === host.assignments[index])
+    entries.set(address, isCurrent ? known : entryOf(context.cluster.topics, checked, host))
+  }
+  soft.endpointEntries = entries
+  const hashes = Array.from(entries.values(), ({ hash }) => hash)
+  return {
+    epoch: entries.size === 0 ? 0 : 1 + (hash53(hashes.join()) % EPOCH_MAX),
+    partitions: Array.from(entries.values(), ({ partitions }) => partitions)
+  }
+}
+
+function entryOf(topics: TopicsView, checked: CheckedTopology, { userEndpoint, assignments }: Host): EndpointEntry {
+  const partitionsOf = (role: 'active' | 'standby'): TopicPartition[] => {
+    const tasks = assignments.map((assigned) => assigned[role]).reduce((all, own) => union(all, own))
+    return namedLists(topics, partitionsOfTasks(checked.topology, topics, tasks)).map(
       ({ topicName: topic, partitions }) => ({ topic, partitions })
     )
-  const partitions = hostsOf(heartbeat, current).map(({ userEndpoint, active, standby }) => ({
+  }
+  const partitions = {
     userEndpoint,
-    activePartitions: partitionsOf(active),
-    standbyPartitions: partitionsOf(standby)
-  }))
-  return { epoch: partitions.length === 0 ? 0 : 1 + (hash53(JSON.stringify(partitions)) % EPOCH_MAX), partitions }
+    activePartitions: partitionsOf('active'),
+    standbyPartitions: partitionsOf('standby')
+  }
+  return { checked, assignments, partitions, hash: hash53(JSON.stringify(partitions)) }
 }
 
 /** The threads of an instance share an endpoint. Their tasks are merged, because clients keep one entry per endpoint. */
-function hostsOf({ group, formerId, member }: Heartbeat, current: StreamsAssignment): Host[] {
+function hostsOf({ group, formerId, member }: Heartbeat, current: StreamsAssignment): Map<string, Host> {
   const hosts = new Map<string, Host>()
   const add = ({ userEndpoint }: StreamsMember, { assigned }: StreamsAssignment): void => {
     if (userEndpoint === null) return
     const address = addressText(userEndpoint)
-    const host = hosts.get(address) ?? { userEndpoint, active: [], standby: [] }
-    host.active.push(...taskLists(assigned.active))
-    host.standby.push(...taskLists(assigned.standby))
+    const host = hosts.get(address) ?? { userEndpoint, assignments: [] }
+    host.assignments.push(assigned)
     hosts.set(address, host)
   }
   for (const [id, other] of group.members.entries()) if (id !== formerId) add(other, group.currentOf(id))
   add(member, current)
-  return [...hosts.keys()].sort().map((address) => hosts.get(address)!)
+  return hosts
 }

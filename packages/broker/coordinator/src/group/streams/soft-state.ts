@@ -1,7 +1,7 @@
 import type { EndpointToPartitions } from '@gregor/protocol/messages/streams-group-heartbeat'
 import type { TopologyDescription } from '@gregor/protocol/messages/streams-group-topology-description-update'
 import { MemberSessions } from '../member-sessions.ts'
-import type { TaskOffsets } from './assignors/tasks.ts'
+import type { TaskOffsets, Tasks } from './assignors/tasks.ts'
 import type { StreamsTimer } from './inputs.ts'
 import type { SizedTopology } from './topology/sizing.ts'
 import type { Topology } from './topology/topology.ts'
@@ -32,6 +32,14 @@ export interface CheckedTopology extends SizedTopology {
   readonly metadataHash: number
 }
 
+/** The partitions behind one endpoint, with the values that they were computed from. */
+export interface EndpointEntry {
+  readonly checked: CheckedTopology
+  readonly assignments: readonly Tasks[]
+  readonly partitions: EndpointToPartitions
+  readonly hash: number
+}
+
 export interface Endpoints {
   readonly epoch: number
   readonly partitions: readonly EndpointToPartitions[]
@@ -46,6 +54,8 @@ export interface StreamsSoftState {
   checked: CheckedTopology | undefined
   /** Undefined if the group has changed since the endpoints were last computed. */
   endpoints: Endpoints | undefined
+  /** By address. A change of one member leaves the entries of the other instances valid. */
+  endpointEntries: ReadonlyMap<string, EndpointEntry>
   /** The end of the initial rebalance delay, on the monotonic clock. */
   delayedUntilMs: number
   /** The member that asked the application to shut down. */
@@ -62,6 +72,7 @@ export function createStreamsSoftState(groupId: string): StreamsSoftState {
     reports: new Map(),
     checked: undefined,
     endpoints: undefined,
+    endpointEntries: new Map(),
     delayedUntilMs: -Infinity,
     shutdownBy: undefined,
     description: undefined,
