@@ -16,7 +16,7 @@ import { ConnectClient } from './support/connect.ts'
 
 const secrets = /plain-token|url-token|file-token|env-token/
 const received: { authorization: string | undefined; body: string }[] = []
-/** When it refuses a request, it repeats the credentials, as careless servers do. */
+/** When this server rejects a request, it echoes the credentials, as careless servers do. */
 const receiver = createServer((request, response) => {
   const { authorization } = request.headers
   void text(request).then((body) => {
@@ -135,7 +135,7 @@ test('sending the same config again, with or without masks, does not restart the
   expect(cluster.output.filter(({ line }) => line.includes('ReplaceJob'))).toEqual([])
 })
 
-test('a new address needs the secrets again', async () => {
+test('changing an address requires sending the secrets again', async () => {
   const moved = { 'webhook.url': hook['webhook.url']!.replace('/hook', '/elsewhere') }
   const { status, text: message } = await clientOf('bob').send('PATCH /connectors/hook/config', moved)
   expect([status, message]).toEqual([400, expect.stringContaining('enter the secret in webhook.authorization again')])

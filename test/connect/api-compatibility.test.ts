@@ -50,7 +50,10 @@ function comparable(value: unknown): unknown {
 
 const fieldsOf = (value: object): string[] => Object.keys(comparable(value) as object).sort()
 
-/** Makes the requests of a connector's whole life, and returns the responses. Each side has its own topic and files. */
+/**
+ * Makes the requests of a connector's whole lifecycle, and returns the responses. Each side has its own topic and
+ * files.
+ */
 async function transcript(url: string, side: string): Promise<unknown[]> {
   const seen: unknown[] = []
   const send = async (line: string, body?: unknown) => {

@@ -59,7 +59,7 @@ beforeAll(async () => {
       'connection.user': 'sink',
       'connection.password': databasePassword,
       'tasks.max': '2',
-      // A fault of the target that was blamed on a record would show as a missing row.
+      // If a failure of the target were treated as a bad record, a row would be missing.
       'errors.tolerance': 'all',
       'errors.deadletterqueue.topic.name': 'dead',
       ...automatic

@@ -127,7 +127,7 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       ])
     })
 
-    test('reports a large value that it has never received', async () => {
+    test('reports a TOAST placeholder for a value that it has never received', async () => {
       await define('CREATE TABLE unseen (id int PRIMARY KEY, body text)')
       const task = await open('unseen', upserts)
       await task.write(event('u', 1, { body: UNAVAILABLE }))
@@ -171,7 +171,7 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       )
     })
 
-    test('skips deletes only if the config says so, and counts them', async () => {
+    test('skips deletes only if configured to, and counts them', async () => {
       const given = { 'insert.mode': 'upsert', 'pk.mode': 'record_key', ...automatic }
       const undecided = await open('kept', given)
       expect(await failureOf(undecided.write(event('d', 1)))).toEqual(badRecord(/delete\.enabled/))
@@ -458,11 +458,11 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
   })
 
   describe('faults of the target', () => {
-    test('does not blame a record for a wrong password', async () => {
+    test('does not treat a wrong password as a bad record', async () => {
       expect(await failureOf(open('t', { 'connection.password': 'wrong' }))).toEqual(badTarget(/password/))
     })
 
-    test('does not blame a record for a missing table, index or permission', async () => {
+    test('does not treat a missing table, index or permission as a bad record', async () => {
       await define('CREATE TABLE keyless (id int)')
       const write = async (topic: string, given: Given) =>
         failureOf((await open(topic, given)).write(event('c', 1, {})))
@@ -472,7 +472,7 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       expect(await write('keyless', { 'connection.user': 'guest' })).toEqual(badTarget(/denied/))
     })
 
-    test('does not blame a record for a read-only server', async () => {
+    test('does not treat a read-only server as a bad record', async () => {
       const task = await open('frozen', automatic)
       await task.write(plain({ id: 1 }))
       await databases[engine].setReadOnly(true)
@@ -481,7 +481,7 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       expect(failures).toEqual([badTarget(/read-only/), badTarget(/read-only/)])
     })
 
-    test('does not blame a record for the error of a full database', async () => {
+    test('does not treat a full database as a bad record', async () => {
       await define(
         pick(
           `CREATE TABLE filled (v text);
@@ -494,7 +494,7 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       expect(await failureOf((await open('filled')).write(plain({ v: 'x' })))).toEqual(badTarget(/full/))
     })
 
-    test('does not blame a record for a deadlock', async () => {
+    test('does not treat a deadlock as a bad record', async () => {
       const task = await open('locked', { ...upserts, ...automatic })
       await task.write(...[1, 2, 3, 4, 5, 6].map((id) => event('c', id, { v: 'a' })))
       const other = await databases[engine].open()
@@ -569,7 +569,7 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       }).toEqual({ groupBehind: 1, restoredBackup: 1, connectorCreatedAgain: 1, expired: 1 })
     })
 
-    test('writes at least once, and says so, without permission on the offsets table', async () => {
+    test('falls back to at least once, and reports that, if it lacks permission on the offsets table', async () => {
       await define('CREATE TABLE limited (id int)')
       await query('GRANT INSERT ON limited TO guest')
       const given = { 'connection.user': 'guest', topics: 'limited' }
@@ -598,7 +598,7 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
   })
 
   describe('validation', () => {
-    test('warns about a key that ignores case', async () => {
+    test('warns about a case-insensitive key', async () => {
       await define('CREATE TABLE ignoring (id varchar(10) PRIMARY KEY)')
       expect(await validateSink(databases[engine], { ...upserts, topics: 'ignoring' })).toMatchObject(
         pick([], [{ message: expect.stringContaining('ignores case'), isWarning: true }])
@@ -664,7 +664,7 @@ describe('only Postgres', () => {
     expect(await failureOf(task.write(plain({ c: 'abcd' })))).toEqual(badRecord(/too long/))
   })
 
-  test('blames a record for a deferred constraint and for a key that is too large to index', async () => {
+  test('rejects a record that violates a deferred constraint or has a key that is too large to index', async () => {
     await define(
       'CREATE TABLE deferred (id text PRIMARY KEY, parent text REFERENCES deferred DEFERRABLE INITIALLY DEFERRED)'
     )
@@ -701,7 +701,7 @@ describe('only MariaDB', () => {
       expect((await failureOf(task.write(plain(row)))).kind).toBe('record')
   })
 
-  test('blames a record that exceeds max_allowed_packet', async () => {
+  test('rejects a record that exceeds max_allowed_packet', async () => {
     const failure = await failureOf((await open('huge', automatic)).write(plain({ v: 'x'.repeat(17 << 20) })))
     expect(failure).toEqual(badRecord(/max_allowed_packet/))
   })
@@ -711,7 +711,7 @@ describe('only MariaDB', () => {
     expect(await failureOf((await open('old')).write(plain({ id: 1 })))).toEqual(badTarget(/MyISAM/))
   })
 
-  test('verifies the certificate as the TLS mode says', async () => {
+  test('verifies the certificate according to the TLS mode', async () => {
     const { url } = databases.mariadb
     const connects = async (host: string, parameters: string) => {
       const given = { 'connection.url': `${url.replace('127.0.0.1', host)}?${parameters}` }

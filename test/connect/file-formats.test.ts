@@ -36,18 +36,21 @@ test.each([
   expect(texts).toHaveLength(expected.length)
 })
 
-test.each(['deflate.avro', 'snappy.parquet'])('continues %s after any row', async (name) => {
+test.each(['deflate.avro', 'snappy.parquet'])('resumes reading %s after any row', async (name) => {
   const { rows, texts } = await readBytes(bytesOf(name), { format: name.split('.')[1]! })
   for (const at of [0, 1, 298, 299, 300, 450, 698, 699])
     expect(await textsOf(name, undefined, {}, rows[at]!.next)).toEqual(texts.slice(at + 1))
 })
 
-test.each(['large-block.avro', 'large-block.parquet'])('does not expand %s beyond block.max.bytes', async (name) => {
-  expect(await textsOf(name)).toEqual(expectedOf(name))
-  expect(await textsOf(name, undefined, { 'block.max.bytes': '100000' })).toEqual([
-    expect.stringContaining('block.max.bytes (100000)')
-  ])
-})
+test.each(['large-block.avro', 'large-block.parquet'])(
+  'does not decompress %s beyond block.max.bytes',
+  async (name) => {
+    expect(await textsOf(name)).toEqual(expectedOf(name))
+    expect(await textsOf(name, undefined, { 'block.max.bytes': '100000' })).toEqual([
+      expect.stringContaining('block.max.bytes (100000)')
+    ])
+  }
+)
 
 test('names the cause if a file has another format, an unknown codec or a missing end', async () => {
   expect(await textsOf('bzip2.avro')).toEqual([expect.stringContaining('its codec "bzip2" is not supported')])
@@ -61,7 +64,7 @@ test('names the cause if a file has another format, an unknown codec or a missin
   expect(texts.at(-1)).toContain('truncated')
 })
 
-// Any other error would count as a fault of the server, and the task would retry the file forever.
+// Any other error would be treated as a failure of the server, and the task would retry the file forever.
 test.each(['snappy.avro', 'version-2.parquet'])('reports a damaged byte in %s as a fault of the file', async (name) => {
   const outcomes: string[] = []
   for (let round = 1; round <= 15 * rounds; round++) {

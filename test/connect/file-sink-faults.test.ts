@@ -82,7 +82,10 @@ async function writeUntil(signal: AbortSignal): Promise<void> {
   }
 }
 
-/** Waits until the connector's current process has written a file, and a random moment longer. Returns its broker. */
+/**
+ * Waits until the connector's current process has written a file, and then for a random delay. Returns the process's
+ * broker.
+ */
 async function untilWriting(): Promise<number> {
   const nextFile = ({ gregor: before }: Awaited<ReturnType<ConnectClient['status']>>) =>
     connect.until(
@@ -106,7 +109,7 @@ const killAtUpload = (when: 'before' | 'after') => async (broker: number) => {
   const response = await new Promise<ServerResponse>((resolve) => {
     onUpload = (_, pending) => {
       if (when === 'before') resolve(pending)
-      // This keeps the store's response from the task.
+      // This prevents the store's response from reaching the task.
       else pending.writeHead = () => (resolve(pending), pending.destroy())
       return when === 'before'
     }

@@ -304,7 +304,7 @@ describe('CSV', () => {
     )
   })
 
-  test('has the unchanged values for other programs, also with gzip and for a null in a single column', async () => {
+  test('keeps the values unchanged for other programs, also with gzip and for a null in a single column', async () => {
     const config = { format: 'csv', 'csv.for.spreadsheets': 'false', compression: 'gzip' }
     const paths = [
       await write(config, contents),

@@ -28,7 +28,7 @@ interface Run {
   /** The task stops after this many listings. */
   readonly listings?: number
   readonly afterListing?: (count: number) => void
-  /** Called for each batch. The task is killed if it returns a point relative to the commit. */
+  /** Called for each batch. If it returns a point before or after the commit, the task is killed there. */
   readonly onBatch?: (count: number) => 'before' | 'after' | undefined | void
   readonly tolerates?: boolean
 }
@@ -93,7 +93,7 @@ const numbers = (count: number, first = 0): string[] =>
 const lines = (values: readonly string[]): string => `${values.join('\n')}\n`
 
 describe.each(names)('over %s', (name) => {
-  test('a large file is continued from its position, and is moved after its last commit', async () => {
+  test('a large file is resumed from its position, and is moved after its last commit', async () => {
     const connector = new Connector({ format: 'csv', 'key.field': 'id' }, servers[name])
     const ids = numbers(5000)
     connector.write('a.csv', lines(['id,text', ...ids.map((id) => `${id},${'é'.repeat(100)}`)]))
@@ -237,7 +237,7 @@ test('the status shows that text above a header was skipped', async () => {
   expect(connector.details['lastSkippedTitle']).toContain('a: line 2 is read as the header')
 })
 
-test('a move that fails is repeated, and never replaces an earlier file with the same name', async () => {
+test('a move that fails is retried, and never replaces an earlier file with the same name', async () => {
   const connector = new Connector()
   connector.write('processed', '')
   connector.write('a.json', '1\n')
@@ -249,7 +249,7 @@ test('a move that fails is repeated, and never replaces an earlier file with the
   expect(readdirSync(connector.path('processed'))).toEqual([expect.stringMatching(/^a\.\d+\.json$/), 'a.json'])
 })
 
-test('a bad row stops the task with its file and line, and the corrected file is continued at that row', async () => {
+test('a bad row stops the task with its file and line, and the corrected file is resumed at that row', async () => {
   const connector = new Connector({ 'key.field': 'id' })
   connector.write('a', '{"id":1}\n{"di":2}\n')
   await expect(connector.run()).rejects.toThrow('line 2 has no field "id"')
@@ -258,7 +258,7 @@ test('a bad row stops the task with its file and line, and the corrected file is
   expect(connector.values).toEqual(['{"id":1}', '{"id":2}', '{"id":3}'])
 })
 
-test('a file that is left is continued if lines are added, and is read from its start if it is rewritten', async () => {
+test('a file left in place is resumed if lines are added, and read from its start if rewritten', async () => {
   const connector = new Connector({ 'after.read': 'leave' })
   for (const content of ['1\n2', '1\n2\n3\n', '1\n2\n3\n4', '1\n2\n3\n45', '6\n']) {
     connector.write('a', content)
@@ -281,7 +281,7 @@ test('a file that disappears before its end stops the task until it is back', as
   expect(connector.values).toEqual(numbers(3000))
 })
 
-test('the position of a file that was left is kept through a short absence, and is then forgotten', async () => {
+test('a file left in place keeps its position while briefly missing, and loses it later', async () => {
   const connector = new Connector({ 'after.read': 'leave' })
   connector.write('a', '1\n')
   await connector.run()

@@ -170,7 +170,7 @@ describe('a database sink and a file sink write each record once', () => {
     await expectAdded(numbers)
   })
 
-  test('after retention has passed them, and their offsets were altered as the error says', async () => {
+  test('after retention has deleted unread records, and their offsets were altered as the error advises', async () => {
     await forSinks((name) => connect.ok(`PUT /connectors/${name}/pause`))
     const numbers = await send('events', 5, 1)
     await asAdmin('POST /topics/events/trim', { partition: 1, before: 8 })
@@ -182,7 +182,7 @@ describe('a database sink and a file sink write each record once', () => {
     await expectAdded(numbers.slice(3))
   })
 
-  test('from a topic that is created again and at once has more records than the old one', async () => {
+  test('from a topic that is created again and immediately has more records than the old one', async () => {
     renameSync(join(lake, 'events'), join(lake, 'old'))
     const pids = await Promise.all(sinks.map((name) => connectorProcess(cluster, name)))
     // The tasks must not see the moment in which the topic is missing or short.
@@ -334,7 +334,7 @@ describe('a copy of a Postgres table becomes equal to it again', () => {
     await expectEqual()
   })
 
-  test('after the slot was dropped, and the offsets were reset as the error says', async () => {
+  test('after the slot was dropped, and the offsets were reset as the error advises', async () => {
     const drop = `SELECT pg_terminate_backend(active_pid, 5000) FROM pg_replication_slots;
       SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots`
     await until('the slot is dropped', () => postgres.query(drop).catch(() => undefined))
@@ -344,7 +344,7 @@ describe('a copy of a Postgres table becomes equal to it again', () => {
     await expectEqual()
   })
 
-  test('after a row with a large value got a new key, and was repaired as the error says', async () => {
+  test('after a row with a large value got a new key, and was repaired as the error advises', async () => {
     await postgres.query('UPDATE src.items SET id = 5 WHERE id = 1')
     const { gregor } = await untilError('copy', /field body.*REPLICA IDENTITY FULL.*update the row.*skip/)
     await postgres.query('ALTER TABLE src.items REPLICA IDENTITY FULL; UPDATE src.items SET id = id WHERE id = 5')

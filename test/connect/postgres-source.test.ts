@@ -76,7 +76,7 @@ const prepare = async (more?: Settings) => (await start(more).streaming()).stop(
 const afterOneBatch: RunOptions['crashesAt'] = (_, run) => run.records.length > 0
 
 describe('the snapshot', () => {
-  test('and the stream together have each row once, while rows are inserted', async () => {
+  test('and the stream together deliver each row once, while rows are inserted', async () => {
     const writer = await postgres.connect()
     let count = 0
     const insert = () => writer.query(`INSERT INTO items VALUES (${++count})`)
@@ -147,7 +147,7 @@ describe('the snapshot', () => {
 })
 
 describe('after a restart, the stream', () => {
-  test('has a transaction whose commit directly follows the confirmed one', async () => {
+  test('delivers a transaction whose commit directly follows the confirmed one', async () => {
     const offsets = await prepare()
     const [a, b] = [await postgres.connect(), await postgres.connect()]
     await b.query("BEGIN; INSERT INTO items VALUES (2, 'b')")
@@ -185,7 +185,7 @@ describe('after a restart, the stream', () => {
     expect(await start({}, { offsets: first.offsets }).changes(1)).toEqual(['c 1,a'])
   })
 
-  test('has the columns and key of the time of each change', async () => {
+  test('uses the columns and key that the table had at the time of each change', async () => {
     const offsets = await prepare()
     await sql(`INSERT INTO items VALUES (1, NULL); UPDATE items SET word = 'a'; ALTER TABLE items ALTER word SET NOT NULL;
       ALTER TABLE items RENAME id TO code; ALTER TABLE items ADD n int; INSERT INTO items VALUES (2, 'b', 3)`)
@@ -251,7 +251,7 @@ describe('the slot', () => {
     expect(await run.changes(2)).toEqual(['r 1,a', 'c 2,b'])
   })
 
-  test('is taken from a predecessor, but not from another connector', async () => {
+  test('is taken over from a predecessor, but not from another connector', async () => {
     const predecessor = await start().streaming()
     const successor = await start({}, { offsets: predecessor.offsets }).streaming()
     expect(await predecessor.ended).toBeInstanceOf(Error)
@@ -327,7 +327,7 @@ describe('tables', () => {
     expect(await run.changes(2)).toEqual(['r 2', 'c 3'])
   })
 
-  test('by the hundreds are read, whatever their names', async () => {
+  test('are all read if there are hundreds of them, whatever their names', async () => {
     const names = range(200).map((index) => `"t${index}""; --'"`)
     await sql(
       names.map((name) => `CREATE TABLE ${name} (${name} int PRIMARY KEY); INSERT INTO ${name} VALUES (1)`).join(';')
@@ -430,7 +430,7 @@ describe('validation', () => {
     ])
   })
 
-  test('lists missing privileges, and those that it asks for are enough', async () => {
+  test('lists missing privileges, and granting them is sufficient', async () => {
     await sql("CREATE USER reader PASSWORD 'secret'; INSERT INTO items VALUES (1, 'a')")
     const login = { 'database.user': 'reader', 'database.password': 'secret' }
     expect(await validate(login)).toEqual([
@@ -462,7 +462,7 @@ describe('validation', () => {
     expect(await validate(login)).toEqual([])
   })
 
-  test('verifies the certificate and its name as the TLS mode says', async () => {
+  test('verifies the certificate and its host name according to the TLS mode', async () => {
     const trusted = { 'database.sslrootcert': authority.file }
     expect(await validate({ 'database.sslmode': 'require' })).toEqual([])
     expect(await validate({ 'database.sslmode': 'verify-ca' })).toEqual([problem('database.hostname', 'certificate')])

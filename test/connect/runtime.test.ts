@@ -88,7 +88,7 @@ describe('a source task', () => {
     expect(await connect.ok('GET /connectors/killed/topics')).toEqual({ killed: { topics: ['killed'] } })
   })
 
-  test.concurrent('creates its topic, and sends oversized records and unreadable input to the dead letters', async () => {
+  test.concurrent('creates its topic, and makes dead letters of oversized and unreadable input', async () => {
     const large = 'x'.repeat(3000)
     await writeFile(join(root, 'mixed'), Buffer.from(`first\n${large}\n\xff\nlast\n`, 'latin1'))
     await createSource('mixed', {
@@ -161,7 +161,7 @@ describe('a sink task', () => {
     )
   })
 
-  test.concurrent('does not pass a bad record whose dead letter cannot be written', async () => {
+  test.concurrent('does not advance past a bad record whose dead letter cannot be written', async () => {
     await connect.createTopic('unlucky')
     await admin.createTopics({
       topics: [{ topic: 'tiny-dead', configEntries: [{ name: 'max.message.bytes', value: '200' }] }]
@@ -180,7 +180,7 @@ describe('a sink task', () => {
     await connect.ok('DELETE /connectors/unlucky')
   })
 
-  test.concurrent('retries a target that is down without dead letters, and stops when retention has passed it', async () => {
+  test.concurrent('retries an outage without dead letters, and stops if unread records expire', async () => {
     await Promise.all([connect.createTopic('events'), mkdir(join(root, 'target'))])
     await createSink('patient', {
       topics: 'events',

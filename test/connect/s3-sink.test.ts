@@ -100,7 +100,7 @@ describe("under Confluent's class name", () => {
       { value: Buffer.from('raw') },
       'raw\r\n'
     ]
-  ])("%j writes values in the original's form", async (config, content, text) => {
+  ])("%j writes values in the same form as Confluent's connector", async (config, content, text) => {
     const { sink, context, objects } = await load(config, CONFLUENT)
     await runSink(sink, context, [content, content, content])
     expect(Object.values(await objects())).toEqual([text.repeat(3)])

@@ -216,7 +216,7 @@ test('an FTP data connection ignores the address in the PASV response, and its p
   ])
 })
 
-test.each(transports.slice(1))('%s fails while the server is silent, and connects again afterwards', async (name) => {
+test.each(transports.slice(1))('%s fails while the server does not respond, and reconnects afterward', async (name) => {
   let isSilent = true
   const forward = (from: Socket, to: Socket): void => {
     from

@@ -89,7 +89,7 @@ describe('webhook-sink', () => {
     expect(await connect.read('dlq.connect-shop.keys')).toEqual([])
   })
 
-  test.concurrent('stops at a refused record or makes it a dead letter, which can be sent again', async () => {
+  test.concurrent('stops at a rejected record or makes it a dead letter, which can be sent again', async () => {
     const accepted: string[] = []
     let isPicky = true
     const url = await startReceiver((body) => {
@@ -143,7 +143,7 @@ describe("the webhook sink's HTTP client", () => {
     expect(seen).toEqual([expect.stringMatching(/ \/a\?b=c$/), seen[0]])
   })
 
-  test('gives up on a silent receiver, and keeps the status of a response that never ends', async () => {
+  test('times out on a silent receiver, and keeps the status of a response that never ends', async () => {
     await expect(receiverAt(await serve(() => {}), { 'webhook.timeout.ms': '100' }).post(request)).rejects.toThrow(
       'did not respond within 100 ms'
     )

@@ -1,4 +1,4 @@
-/** A column type with literals of it. */
+/** A column type, and SQL literals of that type. */
 type Samples = readonly [type: string, ...values: string[]]
 
 const moments = ['2024-02-29 13:14:15.123456', '1969-12-31 23:59:59.9', '1500-01-02 03:04:05', '9999-12-31 00:00:00']

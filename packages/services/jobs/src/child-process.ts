@@ -12,13 +12,13 @@ export interface ChildOptions {
   readonly handlers: CallHandlers
   /** The process is killed if its resident memory exceeds this size. */
   readonly memoryBytes: number
-  /** The process inherits no variables, and gets these instead. */
+  /** The process gets these environment variables, and inherits none from the broker. */
   readonly environment?: Readonly<Record<string, string>>
 }
 
 export interface Child {
   readonly pid: number | undefined
-  /** The latest sample. */
+  /** The process's resident memory at the latest sample. */
   readonly residentBytes: number
   /** Resolves when the process has exited. Never rejects. */
   readonly exited: Promise<ChildExitError>

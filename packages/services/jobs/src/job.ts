@@ -13,8 +13,8 @@ export interface JobDefinition<Config = unknown> {
   readonly taskCount: number
   readonly config: Config
   /**
-   * Set for a connector. Its offsets outlive it, as in Kafka Connect, and even its owner needs Alter on the cluster to
-   * change it. Its status shows this field instead of the config, which contains secrets.
+   * Set if the job is a connector. A connector's offsets outlive it, as in Kafka Connect, and even its owner needs
+   * Alter on the cluster to change it. Its status shows this field instead of the config, which contains secrets.
    */
   readonly connector?: { readonly type: 'source' | 'sink'; readonly class: string } | undefined
   /** If set, only this broker runs the job, which then does not fail over. */
@@ -23,9 +23,9 @@ export interface JobDefinition<Config = unknown> {
 
 /** A job with the fields that only the runner uses. */
 export interface StoredJob<Config = unknown> extends JobDefinition<Config> {
-  /** A random value that is new after each change. */
+  /** A random value that is generated again for each change. */
   readonly revision: string
-  /** The address from which the owner defined the job. ACLs for hosts apply to this address. */
+  /** The address from which the owner defined the job. The host of an ACL is matched against this address. */
   readonly ownerAddress: string
   /** The leader of this partition of the jobs topic runs the job. */
   readonly partition: number

@@ -69,7 +69,7 @@ export class Jobs {
     })
   }
 
-  /** Returns when the job's broker has taken it over. The job may not be running yet. */
+  /** Returns when the job's broker has confirmed the new definition. The job may not be running yet. */
   async create(caller: Caller, job: Program & Pick<JobDefinition, 'name' | 'kind'>): Promise<StoredJob> {
     const { name, kind } = job
     const next = { name, kind, id: this.#newId(), ...this.#programOf(caller, job) }
@@ -80,7 +80,7 @@ export class Jobs {
     return this.#change(caller, 'CreateJob', null, next)
   }
 
-  /** The caller becomes the owner. Without `keepState`, the job starts with no state and no offsets. */
+  /** The caller becomes the owner. If `keepState` is false, the job starts with no state and no offsets. */
   async replace(
     caller: Caller,
     previous: StoredJob,
@@ -120,7 +120,7 @@ export class Jobs {
     await this.#change(caller, 'RestartJob', job, job)
   }
 
-  /** Without `keepsState`, a source's offsets are deleted too. They are kept by default, as in Kafka Connect. */
+  /** If `keepsState` is false, a source's offsets are deleted too. By default they are kept, as in Kafka Connect. */
   async delete(caller: Caller, name: string, { keepsState = true } = {}): Promise<void> {
     const { target } = await this.#find(caller, name)
     const job = await this.setTarget(caller, name, target === 'running' ? 'paused' : target)
@@ -180,7 +180,10 @@ export class Jobs {
     throw new HttpError(409, `Job ${name} was changed again by another request. See: gregor jobs describe ${name}`)
   }
 
-  /** The change has taken effect. If this fails, the runner deletes the topic later, and the offsets expire. */
+  /**
+   * A failure is only logged, because the change has already taken effect. The runner deletes a leftover state topic
+   * later, unless it is a connector's, and the group's offsets expire.
+   */
   #removeResources(job: StoredJob): Promise<void> {
     return this.#resources.remove(job).catch((error: unknown) => {
       this.#node.logger.warn({ job: job.name }, `cannot remove the state of a job yet: ${asError(error).message}`)

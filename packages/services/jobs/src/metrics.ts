@@ -1,6 +1,8 @@
 import { defineMetrics } from '@gregor/base'
 
-/** Only the broker that runs a job has its series. The label is not `job`, which Prometheus sets itself. */
+/**
+ * Only the broker that runs a job exports that job's series. The label is `name` because Prometheus sets `job` itself.
+ */
 export const jobMetrics = defineMetrics({
   failing: {
     name: 'gregor_job_failing',

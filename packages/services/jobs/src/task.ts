@@ -1,7 +1,10 @@
 import type { ClientContext } from '@gregor/client'
 import type { JobDefinition } from './job.ts'
 
-/** What a child process can ask of its broker. Kafka requests are made on behalf of the owner or the HTTP caller. */
+/**
+ * The requests that a child process can make to its broker. Kafka requests are made on behalf of the owner or the HTTP
+ * caller.
+ */
 export interface ChildContext extends ClientContext {
   /** Calls a handler that the broker registered for this process. Input and result are bytes, strings or JSON. */
   readonly call: (method: string, input?: unknown) => Promise<unknown>

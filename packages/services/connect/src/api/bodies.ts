@@ -7,7 +7,7 @@ const KEYS_MAX = 1000
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
-/** As in Kafka Connect, numbers and booleans count as their text. A null removes the key from `base`. */
+/** As in Kafka Connect, numbers and booleans are converted to strings. A null removes the key from `base`. */
 export function configIn(body: unknown, base: ConnectorConfig = {}): ConnectorConfig {
   if (!isObject(body)) throw new HttpError(400, 'The config must be a JSON object.')
   if (Object.keys(body).length > KEYS_MAX) throw new HttpError(400, `A config can have at most ${KEYS_MAX} keys.`)

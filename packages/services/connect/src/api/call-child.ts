@@ -10,7 +10,7 @@ import type { ResolvedConfig } from './resolve-secrets.ts'
 
 const PROCESSES_MAX = 4
 const MEMORY_BYTES = 512 * 1024 ** 2
-/** The process has a shorter timeout for the other system. This one applies if the process itself hangs. */
+/** The child process has its own, shorter timeout for the external system. This timeout applies if the child hangs. */
 const TIMEOUT_MS = 25_000
 
 const processes: Part<Semaphore> = { open: () => new Semaphore(PROCESSES_MAX) }
@@ -20,7 +20,7 @@ interface Results {
   readonly cleanUp: string
 }
 
-/** Connects to the other system from a new process, because a broker never loads a driver. */
+/** Connects to the external system from a new process, because a broker never loads a driver. */
 export function callChild<Method extends keyof Results>(
   { node, signal }: HttpRequest,
   method: Method,

@@ -8,7 +8,10 @@ import type { SafetySettings } from '../safety/settings.ts'
 import { secretSources } from './io/secret-sources.ts'
 import { type ResolvedConfig, resolveSecrets } from './resolve-secrets.ts'
 
-/** A broker that has just failed must not delay the start of its connectors elsewhere for longer than this. */
+/**
+ * The timeout for looking up admin ports. A broker that has just failed does not respond, and must not delay the
+ * failover of its connectors for longer.
+ */
 const LOOKUP_MS = 500
 
 const DEFAULT_ADMIN_PORT = 9644

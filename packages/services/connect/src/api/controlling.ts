@@ -74,7 +74,7 @@ export async function deleteConnector(request: HttpRequest): Promise<HttpRespons
   return message === undefined ? noContent : json({ message })
 }
 
-/** The offsets are removed too, because they refer to what is removed from the other system. */
+/** Also deletes the offsets, because they refer to the resources that are removed from the external system. */
 async function cleanUp(request: HttpRequest, connector: Connector): Promise<string> {
   const sentences: string[] = []
   if (pluginOf(connector.connector.class)?.leavesBehind !== undefined) {

@@ -28,7 +28,9 @@ export async function putConfig(request: HttpRequest): Promise<HttpResponse> {
   return define(request, { config, previous, target: previous?.target ?? 'running' })
 }
 
-/** KIP-477. The patch applies to the masked config, so that a new address needs the secrets again. */
+/**
+ * KIP-477. The patch is applied to the masked config, so a client that changes an address must send the secrets again.
+ */
 export async function patchConfig(request: HttpRequest): Promise<HttpResponse> {
   const previous = await connectorOf(request)
   const config = withName(previous.name, configIn(await request.json(), infoOf(previous).config))
@@ -64,7 +66,7 @@ async function store(
   const jobs = jobsOf(node)
   if (previous === undefined)
     return jobs.create(caller, { ...program, name: config.string('name'), kind: CONNECTOR_JOB_KIND })
-  // Deployment tools send the config again and again, because the masks never equal their copy.
+  // Deployment tools keep resending the config, because the masked config that they read never equals their own copy.
   if (previous.owner === caller.principal && isSame(previous.config.config, validated.config)) return previous
   return jobs.replace(caller, previous, { ...program, keepState: true, isStateOnlyOffsets: true })
 }

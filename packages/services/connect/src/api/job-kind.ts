@@ -8,7 +8,7 @@ import { childSettings, resolveOn } from './child-settings.ts'
 
 export const connectorJobKind: JobKind = {
   entry: entryFile('connector-process'),
-  // Each further arena of glibc's allocator keeps freed buffers of its own.
+  // One arena saves memory, because each arena of glibc's allocator retains its own freed buffers.
   environment: { MALLOC_ARENA_MAX: '1' },
   handlers: (run) => ({
     ...registryHandlers(run.node, run.owner),

@@ -5,7 +5,7 @@ import { type Reference, referencesIn, replaceReferences } from '../config/refer
 import type { Problem } from '../kit/index.ts'
 
 const VARIABLE_PREFIX = 'GREGOR_SECRET_'
-/** These keys are needed without the secrets, and are shown as they are. */
+/** These keys cannot contain references, because they are used and shown without resolving any secrets. */
 const literalKeys = new Set(['name', 'connector.class'])
 
 export interface SecretSources {
@@ -21,7 +21,10 @@ export interface ResolvedConfig {
   readonly problems: readonly Problem[]
 }
 
-/** Replaces the references in a config. A reference that cannot be resolved stays, and causes a problem. */
+/**
+ * Replaces the references in a config. A reference that cannot be resolved is left as it is, and is reported in
+ * `problems`.
+ */
 export async function resolveSecrets(
   values: ResolvedConfig['config'],
   sources: SecretSources

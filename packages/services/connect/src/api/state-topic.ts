@@ -7,7 +7,10 @@ import type { Connector } from './stored-connectors.ts'
 
 const TIMEOUT_MS = 30_000
 
-/** The routes check the caller's permission for the connector, which covers its state topic and its group. */
+/**
+ * Runs `work` with the broker's permissions. The routes have already checked the caller's permission for the connector,
+ * which also covers its state topic and its group.
+ */
 export async function asBroker<Value>(
   { node, signal }: HttpRequest,
   work: (session: OpenSession) => Promise<Value>

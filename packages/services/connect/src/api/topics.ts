@@ -10,7 +10,7 @@ export async function readTopics(request: HttpRequest): Promise<HttpResponse> {
   return json({ [name]: { topics: connector === undefined ? [] : (await readState(request, connector)).topics } })
 }
 
-/** Returns the state as it was before. */
+/** Clears the list of topics that the connector has used, and returns the previous state. */
 export async function forgetTopics(request: HttpRequest, connector: Connector): Promise<StoredState> {
   const state = await readState(request, connector)
   await writeState(

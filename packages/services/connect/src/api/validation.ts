@@ -23,7 +23,7 @@ const FORWARD_TIMEOUT_MS = 60_000
 export const isError = ({ isWarning }: Problem): boolean => isWarning !== true
 
 /**
- * Checks a config and, if `connects` is set, the other system. If only another broker has the connector's directory,
+ * Checks a config and, if `connects` is set, the external system. If only another broker has the connector's directory,
  * the request is forwarded to that broker, and its response is returned as `forwarded`.
  */
 export async function validate(
@@ -43,7 +43,10 @@ export async function validate(
   return { ...checked, problems: [...problems, ...(await callChild(request, 'validate', resolved))] }
 }
 
-/** A paused or failed connector holds no lock in the other system, so only the stored configs show what it needs. */
+/**
+ * Checks the stored configs for a connector that uses the same exclusive resource. The external system cannot reveal
+ * the conflict, because a paused or failed connector holds no lock there.
+ */
 async function conflictOf(request: HttpRequest, resolved: ResolvedConfig): Promise<Problem | undefined> {
   const claimOf = (values: ResolvedConfig['config']) => {
     const { plugin, config } = configOf(values)

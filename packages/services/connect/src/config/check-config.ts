@@ -18,7 +18,8 @@ export function checkConfig(given: ReadonlyMap<string, string>): Problem[] {
     const message = valueProblem(key, given.get(key.name))
     return message === undefined ? [] : [{ key: key.name, message }]
   })
-  // The checks of combinations rely on the types. They do not need the name, which a form may still lack.
+  // The checks of key combinations need values of the right types. They do not need the name, which may not have been
+  // entered in a form yet.
   const areValuesValid = ofValues.every(({ key }) => key === 'name')
   const specific = [
     ...ofValues,

@@ -20,7 +20,9 @@ export function unknownPluginText(connectorClass: string): string {
   return `Failed to find any class that implements Connector and which name matches ${connectorClass}, available connectors are: ${names}. Other connectors run on Kafka Connect.`
 }
 
-/** Returns all keys in the order of a form. The keys of converters and transforms depend on the chosen ones. */
+/**
+ * Returns all keys in the order in which a form shows them. The keys depend on the chosen converters and transforms.
+ */
 export function keysOf(plugin: Plugin, given: ReadonlyMap<string, string>): ConfigKey[] {
   const { before, after } = commonKeys(plugin)
   const own = new Map(plugin.keys.map((key) => [key.name, key]))

@@ -5,10 +5,10 @@ import { isOnlyReferences, replaceReferences } from './references.ts'
 
 type Values = Readonly<Record<string, string>>
 
-/** Applies to keys without a definition. */
+/** A key without a definition is treated as a secret if its name matches this pattern. */
 const secretKey = /password|passphrase|secret|token|credential|jaas/i
 const secretParameter = /pass|pwd|secret|token|credential|auth|signature|^sig$|^code$|key$/i
-/** Hides references, which may contain any character of a URL, while a URL is searched for secrets. */
+/** Replaces references while a URL is searched for secrets, because a reference may contain URL delimiters. */
 const PLACEHOLDER = '_'
 const secretsInUrls = [
   /[?&;](?<name>[\w.-]+)=(?<secret>[^&]*)/dg,

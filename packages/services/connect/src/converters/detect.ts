@@ -6,7 +6,10 @@ import { optionalBytes, optionalString } from './simple.ts'
 
 const JSON_START = /^\s*[[{"\-\dtfn]/
 
-/** An application's own object may have the members `schema` and `payload` too, but not with a schema like this. */
+/**
+ * An application's own object may also have the members `schema` and `payload`, but its `schema` is unlikely to look
+ * like one of Kafka Connect.
+ */
 const looksLikeSchema = (json: Json | undefined): boolean =>
   json === null ||
   (isJsonObject(json) &&

@@ -121,7 +121,7 @@ function subKeysOf(chosen: string | undefined, part: Part, plugin: Plugin): SubK
   }
 }
 
-/** A class name brings the defaults of Kafka's sample worker configs. */
+/** A connector that is selected by a class name gets the defaults of Kafka's sample worker configs. */
 function defaultOf(plugin: Plugin, part: Part): string {
   const own = plugin.keys.find(({ name }) => name === `${part}.converter`)?.default
   return own ?? (plugin.name.includes('.') ? classNames.json : plugin.type === 'sink' ? 'auto' : 'json')

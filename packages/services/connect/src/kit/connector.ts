@@ -10,13 +10,18 @@ interface PluginBase {
   readonly keys: readonly ConfigKey[]
   /** Keys that are not implemented but do not affect the data. They cause a warning. Other unknown keys are rejected. */
   readonly tuningKeys?: readonly (string | RegExp)[]
-  /** Keys of the original's features that are not implemented, each with the one value that is accepted. */
+  /**
+   * Keys for features of the original connector that are not implemented, each with the only value that is accepted.
+   */
   readonly fixedKeys?: ReadonlyMap<string, string>
-  /** Keys of earlier versions of the original, each with its current name. */
+  /** Keys of earlier versions of the original connector, each with its current name. */
   readonly renamedKeys?: ReadonlyMap<string, string>
-  /** Names something in the other system that only one connector may use, and the key that chooses another. */
+  /** Returns a resource in the external system that only one connector may use, and the config key that selects it. */
   readonly exclusive?: (config: Config) => { readonly key: string; readonly what: string } | undefined
-  /** Set for a source whose values cannot be interpreted without their schemas, so that its default format has them. */
+  /**
+   * Set for a source whose values cannot be interpreted without their schemas, so that its default format includes the
+   * schemas.
+   */
   readonly needsSchemas?: true
   /** Set if the connector never runs more than one task. */
   readonly isSingleTask?: true
@@ -29,7 +34,9 @@ interface PluginBase {
    * With `here`, the connector stays on the broker that received the request to create it.
    */
   readonly brokerOf?: (config: Config) => number | 'here' | undefined
-  /** What a deleted connector leaves in the other system unless `cleanUp` is called, such as `its replication slot`. */
+  /**
+   * What a deleted connector leaves in the external system unless `cleanUp` is called, such as `its replication slot`.
+   */
   readonly leavesBehind?: string
 }
 
@@ -62,19 +69,27 @@ export interface TaskContext extends ConnectorContext {
   readonly directory: string
   /** Merges figures into the connector's status, such as `slotRetainedBytes`. */
   readonly report: (details: Readonly<Record<string, string | number | null>>) => void
-  /** Handles a bad record as `errors.tolerance` says: resolves once it is a dead letter, or rejects to stop the task. */
+  /**
+   * Applies `errors.tolerance` to a bad record. Resolves if the record becomes a dead letter or is skipped, and rejects
+   * if the task must stop.
+   */
   readonly reject: (record: RejectedRecord, error: Error) => Promise<void>
 }
 
-/** A sink's record, or input that a source cannot parse, with its place, such as `orders.csv, line 7`. */
+/**
+ * Either a sink's record, or input that a source cannot parse together with its location, such as `orders.csv, line 7`.
+ */
 export type RejectedRecord =
   | SinkRecord
   | { readonly place: string; readonly bytes: Uint8Array; readonly headers?: readonly Header[] }
 
 interface Program {
-  /** Connects to the other system and checks permissions and settings. It changes nothing. */
+  /** Connects to the external system and checks permissions and settings. It changes nothing. */
   validate(context: ConnectorContext): Promise<Problem[]>
-  /** Removes what `leavesBehind` names, while no task runs. It can be repeated. Returns a sentence about what it did. */
+  /**
+   * Removes what `leavesBehind` names, while no task runs. It is idempotent, and returns a sentence that describes what
+   * it did.
+   */
   cleanUp?(context: ConnectorContext): Promise<string>
 }
 
@@ -125,15 +140,15 @@ export interface GroupOffset extends KafkaOffset {
 
 export interface SinkWriter {
   /**
-   * Called before the first record of these partitions, with the group's offsets where it has any. Returns the next
-   * offsets of the partitions for which the target knows better. The next batch has no records, and its `ends` are the
-   * offsets at which the task starts.
+   * Called before the first record of these partitions, with the offsets that the group has committed for them. Returns
+   * the next offsets that the target has stored itself, which override those of the group. The next batch has no
+   * records, and its `ends` are the offsets at which the task starts.
    */
   assign(partitions: readonly AssignedPartition[], committed: readonly GroupOffset[]): Promise<readonly KafkaOffset[]>
   /**
    * Returns the offsets below which all records are durable: `batch.ends`, unless the writer buffers. An empty batch
-   * arrives at least once a second. After a RecordError, nothing of the batch may have been written. The runtime then
-   * halves the batch until it finds the record.
+   * arrives at least once a second. If it throws a RecordError, it must not have written any record of the batch. The
+   * runtime then bisects the batch until it finds the bad record.
    */
   write(batch: SinkBatch): Promise<readonly KafkaOffset[]>
   /**

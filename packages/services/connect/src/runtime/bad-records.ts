@@ -5,7 +5,7 @@ import { type Header, RecordError, type TaskContext } from '../kit/index.ts'
 import { type OutputTopic, OutputTopics, type PlacedRecord, sizeOf } from './output-topics.ts'
 
 const MESSAGE_CHARACTERS_MAX = 2000
-/** A dead letter has the headers of its record, and those below. */
+/** A dead letter can be larger than its record, because it also has the `__connect.errors.*` headers. */
 const LETTER_BYTES_MAX = 9 << 20
 
 /** The names of Kafka Connect's stages (KIP-298). */

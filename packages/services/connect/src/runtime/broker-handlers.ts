@@ -2,7 +2,10 @@ import { type Caller, type HttpNode, permissions, topicConfigOf } from '@gregor/
 import type { CallHandlers, JobDefinition } from '@gregor/jobs'
 import type { TopicLimits } from './calls.ts'
 
-/** Returns the broker's side of the calls that a task makes. An owner who may write to a topic may not read its configs. */
+/**
+ * Returns the broker's side of the calls that a task makes. The broker provides a topic's limits, because an owner with
+ * Write permission may lack DescribeConfigs.
+ */
 export const runtimeHandlers = (node: HttpNode, owner: Caller, job: Pick<JobDefinition, 'name'>): CallHandlers => ({
   'connect.logSkipped': (text: string) => node.logger.warn({ job: job.name }, `a connector skipped a record. ${text}`),
   'connect.topicLimits': ({ topic }: { readonly topic: string }): TopicLimits => {

@@ -8,13 +8,18 @@ import type { TopicLimits } from './calls.ts'
 /** New partitions and changed limits are noticed after this time. */
 const REFRESH_MS = 30_000
 const CREATION_MS = 15_000
-/** Upper bounds for the batch header with a record's own fields, and for the lengths in a record header. */
+/**
+ * Upper bounds for the size of a batch header plus one record's fixed fields, and of a record header's length fields.
+ */
 const RECORD_OVERHEAD_BYTES = 96
 const HEADER_OVERHEAD_BYTES = 10
 /** Records without a key move to the next partition after this many bytes, as in Kafka's producer (KIP-794). */
 const STICKY_BYTES = 16_384
 
-/** The keys `partitions` and `replication.factor`, and topic configs, as below `topic.creation.default.` (KIP-158). */
+/**
+ * The keys `partitions` and `replication.factor`, and topic configs, as they appear after the prefix
+ * `topic.creation.default.` (KIP-158).
+ */
 export type TopicCreation = ReadonlyMap<string, string>
 
 export interface PlacedRecord extends NewRecord {

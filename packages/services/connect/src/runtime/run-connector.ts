@@ -23,7 +23,7 @@ import { SinkCommits } from './sink/sink-commits.ts'
 import { statusReporter } from './status-reporter.ts'
 import type { TaskParts } from './task-parts.ts'
 
-/** The longest pause before a connector tries an unavailable target again. */
+/** The longest pause before a connector retries an unavailable target. */
 const TARGET_PAUSE_MS_MAX = 5000
 /** A batch of this size is sent while the next one fills. */
 const BATCH_BYTES_MAX = 256 << 10
@@ -98,7 +98,10 @@ async function runTask(
   return program.consume({ ...queueContext(parts), mask })
 }
 
-/** Reads the state once, after every task has fenced its predecessor, which may have had other partitions. */
+/**
+ * Reads the state once, after all tasks have fenced their predecessors, because any predecessor may have had a given
+ * partition.
+ */
 function sharedRestore(): (kafka: JobContext) => Promise<StoredState> {
   const waiting: ((state: Promise<StoredState>) => void)[] = []
   return (kafka) =>

@@ -11,7 +11,7 @@ export interface ValidationPorts extends Pick<ClientContext, 'clock' | 'pause'> 
   readonly openGuard: OpenGuard
 }
 
-/** Never rejects. A failure that names no key is reported for the key with the address. */
+/** Never rejects. A failure that is not tied to a key is reported for the connector's address key. */
 export async function validate(call: ValidationCall, ports: ValidationPorts): Promise<Problem[]> {
   const { plugin } = configOf(call.config)
   const key = plugin.keys.find(({ name, isAddress }) => isAddress && name in call.config)?.name ?? 'connector.class'

@@ -16,7 +16,10 @@ const inAny = (ranges: readonly string[]): ((address: string) => boolean) => {
 
 /** A connection to the unspecified address also reaches this machine. */
 const isLoopback = inAny(['127.0.0.0/8', '0.0.0.0/8', '::1/128', '::/128'])
-/** The single addresses are the metadata services of Alibaba Cloud, Oracle Cloud, Azure, AWS and Google Cloud. */
+/**
+ * The entries after the two link-local ranges are the metadata services of Alibaba Cloud, Oracle Cloud, Azure, AWS and
+ * Google Cloud.
+ */
 const isLinkLocal = inAny([
   '169.254.0.0/16',
   'fe80::/10',
@@ -83,7 +86,7 @@ async function clusterMatcher(
 function whyClosed(name: string, address: string, settings: SafetySettings): string | undefined {
   const entries = settings.allowedHosts.length === 0 ? ['*'] : settings.allowedHosts.map(plainName)
   const networks = entries.filter((entry) => isAddress(entry.split('/')[0]!) && hostMatcher(entry)(address))
-  // A wide network such as 0.0.0.0/0 does not open the special addresses inside it.
+  // A wide network such as 0.0.0.0/0 does not allow the loopback and link-local addresses inside it.
   const isListedAs = (isSpecial: typeof isLoopback): boolean => networks.some(isSpecial)
   const target = embeddedAddress(address) ?? address
   const advice = `To allow it, add ${address} to connect.allowed.hosts on the brokers`

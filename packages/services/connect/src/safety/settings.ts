@@ -1,6 +1,6 @@
 import type { HostPort } from '@gregor/base'
 
-/** What the broker tells a connector's process about the addresses and files that it may use. */
+/** The settings that the broker passes to a connector's process to restrict the addresses and files that it may use. */
 export interface SafetySettings {
   /** `connect.allowed.hosts`. If it is empty, `*` applies. */
   readonly allowedHosts: readonly string[]
@@ -10,6 +10,6 @@ export interface SafetySettings {
   readonly clusterAddresses: readonly HostPort[]
   /** `connect.file.roots`. */
   readonly fileRoots: readonly string[]
-  /** Directories that are closed even inside a root: the log dirs and `connect.secrets.dir`. */
+  /** Directories that are forbidden even inside a root: the log dirs and `connect.secrets.dir`. */
   readonly closedDirectories: readonly string[]
 }

@@ -42,7 +42,7 @@ export interface Member<Step> {
   readonly alias: string
   readonly prefix: string
   readonly definition: Definition<Step> | undefined
-  /** The keys and the config have names without the prefix. */
+  /** The names in `keys` and `config` do not include the prefix. */
   readonly keys: readonly ConfigKey[]
   readonly config: Config
 }

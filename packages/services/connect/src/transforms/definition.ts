@@ -3,7 +3,10 @@ import type { Config, ConfigKey, ConnectRecord, Plugin, Problem } from '../kit/i
 /** Returns null to drop the record. The result keeps the record's other members, such as `origin`. */
 export type Transform = (record: ConnectRecord) => ConnectRecord | null
 
-/** Describes a transform or a predicate. Its keys, config and problems have names without the alias's prefix. */
+/**
+ * Describes a transform or a predicate. The key names in its keys, config and problems do not include the alias's
+ * prefix.
+ */
 export interface Definition<Step> {
   readonly className: string
   readonly keys: readonly Omit<ConfigKey, 'group'>[]

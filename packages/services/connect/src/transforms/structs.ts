@@ -30,7 +30,10 @@ export function notAnObject(): never {
   throw new RecordError('The data must be a struct or a JSON object. Check the converter and the earlier transforms.')
 }
 
-/** Combines the two forms of a transform. `compile` runs once for each schema. */
+/**
+ * Combines a transform's implementation for schemaless maps with the one for structs. `compile` runs once for each
+ * schema.
+ */
 export function onFields<Extra = void>(
   ofMap: (map: ReadonlyMap<Value, Value>, extra: Extra) => Value,
   compile: (schema: StructSchema) => { schema: Schema; apply: (row: Row, extra: Extra) => Value }

@@ -30,9 +30,9 @@ export interface Transport {
   stat(path: string): Promise<FileVersion | undefined>
   /** Yields the bytes from `start` up to `end`, or fewer if the file is shorter. */
   read(path: string, start: number, end: number): AsyncIterable<Buffer>
-  /** Creates or replaces a file, and creates the directories above it. */
+  /** Creates or replaces a file, and creates its parent directories. */
   write(path: string, chunks: Chunks): Promise<void>
-  /** Creates the directories above `to`. Returns false, and changes nothing, if `to` exists. */
+  /** Creates the parent directories of `to`. Returns false, and changes nothing, if `to` exists. */
   rename(from: string, to: string): Promise<boolean>
   /** Succeeds if the file does not exist. */
   remove(path: string): Promise<void>
@@ -51,8 +51,8 @@ export class SettingError extends Error {
 }
 
 /**
- * Writes a file under a hidden temporary name and renames it, so that readers never see a part of it. Returns false if
- * the file already exists. Writers that may run at the same time must use different tags.
+ * Writes a file under a hidden temporary name and renames it, so that readers never see a partial file. Returns false
+ * if the file already exists. Writers that may run at the same time must use different tags.
  */
 export async function publish(transport: Transport, path: string, chunks: Chunks, tag: string): Promise<boolean> {
   const temporary = temporaryPath(path, tag)

@@ -35,7 +35,8 @@ export function textDecimalOf(schema: Schema): DecimalType | undefined {
   const precision = Number(schema.parameters?.[`${SOURCE_COLUMN}length`])
   const scale = Number(schema.parameters?.[`${SOURCE_COLUMN}scale`])
   if (!isTextDecimal(schema) || !Number.isInteger(precision) || !Number.isInteger(scale)) return undefined
-  // PostgreSQL allows up to 1,000 digits in a declaration. Its JDBC driver reports 0 or more than that for none.
+  // PostgreSQL allows up to 1,000 digits in a declaration. If no precision is declared, its JDBC driver reports 0 or a
+  // number above that limit.
   return precision >= 1 && precision <= 1000 ? { precision: Math.max(precision, scale), scale } : undefined
 }
 

@@ -54,7 +54,7 @@ function timeText(nanos: bigint): string {
   return `${padded(Math.floor(seconds / 3600))}:${padded(Math.floor(seconds / 60) % 60)}:${padded(seconds % 60)}${digits}`
 }
 
-/** The days that Debezium writes for PostgreSQL's infinite dates. */
+/** The day numbers that Debezium writes for PostgreSQL's infinite dates. */
 export const infiniteDays = { infinity: 2_146_033_979, '-infinity': -2_147_472_691 } as const
 /** Debezium writes infinite timestamps as integers close to the limits of an int64. */
 const INFINITE = 9_223_372_036_825_200_000n

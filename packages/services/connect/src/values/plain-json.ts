@@ -7,7 +7,7 @@ type Printer = (value: Value) => string
 
 /**
  * Prints a value for readers that know nothing about Kafka Connect. Decimals are numbers with all their digits, dates
- * and times are ISO 8601 strings, and bytes are base64. A map with keys that are not strings has their JSON as keys.
+ * and times are ISO 8601 strings, and bytes are base64. A map key that is not a string is replaced with its JSON text.
  */
 export const plainJson = (schema: Schema | null, value: Value): string =>
   schema === null ? printUntyped(value) : printerOf(schema)(value)

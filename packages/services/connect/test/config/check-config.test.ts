@@ -70,12 +70,12 @@ test.each<[Record<string, string>, string | undefined]>([
   [{ 'value.converter.schema.registry.url': 'a', 'database.port': 'b' }, 'the schema registry of this cluster'],
   [{ 'transforms.unwrap.type': 'ExtractNewRecordState' }, 'Add unwrap to the key transforms'],
   [{ ...unwrap, 'transforms.a.drop.tombstones': 'false' }, 'delete.tombstone.handling.mode=tombstone']
-])('a config for Debezium with %j has the last error %s', (changes, message) => {
+])('for a Debezium config with %j, the last error is %s', (changes, message) => {
   const errors = checkConfig(new Map(Object.entries({ ...debezium, ...changes }))).filter(({ isWarning }) => !isWarning)
   expect(errors.at(-1)?.message).toEqual(message && expect.stringContaining(message))
 })
 
-test('accepts another name of a choice', () => {
+test('accepts a synonym of an allowed value', () => {
   expect(check({ 'connector.class': 'io.confluent.connect.jdbc.JdbcSinkConnector', 'db.timezone': 'Etc/UTC' })).toEqual(
     []
   )

@@ -26,7 +26,7 @@ test.each([
   expect(maskConfig({ ...stored, 'connection.url': url }).masked['connection.url']).toBe(shown)
 })
 
-test('shows a password only if it is nothing but a reference', () => {
+test('shows a password only if it consists of references alone', () => {
   const shown = ['${file:db:password}', 'a${file:db:password}'].map(
     (password) => maskConfig({ ...stored, 'connection.password': password }).masked['connection.password']
   )
@@ -38,7 +38,7 @@ test('masks a secret in a message, also if it is escaped, but not a short secret
   expect(maskText('password "or" for orders', ['or', ''])).toBe('password "********" for orders')
 })
 
-test('the masks keep the stored secrets when other keys change', () => {
+test('sending the masks back keeps the stored secrets when other keys change', () => {
   expect(JSON.stringify(masked)).not.toMatch(/hunter2|in-url/)
   expect(restoreSecrets({ ...masked, topics: 'b' }, stored)).toEqual({
     config: { ...stored, topics: 'b' },

@@ -62,7 +62,7 @@ describe('the JSON converter', () => {
   test.each([
     [JSON_CONVERTER, '["new"]', Buffer.from('null')],
     ['json', '[null]', null]
-  ])('writes nulls with the defaults of %s', (name, json, deletion) => {
+  ])('writes nulls according to the default settings of %s', (name, json, deletion) => {
     const schema: Schema = { type: 'array', optional: true, items: { type: 'string', optional: true, default: 'new' } }
     const converter = converterOf(name, { 'schemas.enable': 'false' })
     expect(converter.encode('a', schema, [null])).toEqual(Buffer.from(json))
@@ -82,7 +82,7 @@ describe('a sink without a converter', () => {
     [Buffer.from('ff', 'hex'), 'bytes', '"/w=="'],
     [Buffer.from('0000000000000007', 'hex'), 'bytes', '"AAAAAAAAAAc="'],
     [Buffer.from('0000018bcfe56800', 'hex'), 'bytes', '"AAABi8/laAA="']
-  ])('recognizes input %#', async (bytes, type, json) => {
+  ])('detects the format of input %#', async (bytes, type, json) => {
     const read = await converterOf('auto').decode('a', bytes, [])
     expect([read.schema?.type, printed(read)]).toEqual([type, json])
   })

@@ -228,7 +228,7 @@ describe('Protobuf', () => {
     )
   })
 
-  test("has Confluent's form of oneofs and wrappers under the class name", async () => {
+  test('maps oneofs and wrappers as Confluent does under the class name', async () => {
     expect((await readWith(PROTOBUF, 'PROTOBUF', text, `${json}}`, 'Event')).json).toBe(
       '{"target_0":{"mail":null,"phone":0},"kind":"A","order_count":null,"at":"2024-01-01T00:00:00.123Z","names":{"-9007199254740993":"x"},"big":0,"note":{"value":""},"price":0.004}'
     )
@@ -272,7 +272,7 @@ describe('JSON Schema', () => {
   })
 
   test.each(['{"id":1,"extra":true}', '{"id":1,"total":0.12345678901234567890123}'])(
-    'loses nothing of %s',
+    'reads %s without a schema, so that nothing is lost',
     async (json) => {
       expect(await readWith('auto', 'JSON', text, json)).toEqual({ schema: null, json })
     }
@@ -294,14 +294,14 @@ describe('the registry', () => {
     ['TopicNameStrategy', 'orders-value'],
     ['RecordNameStrategy', 'shop.orders.Envelope'],
     ['TopicRecordNameStrategy', 'orders-shop.orders.Envelope']
-  ])('gets the subject of the %s', async (strategy, subject) => {
+  ])('receives the schema under the subject that %s chooses', async (strategy, subject) => {
     const registry = new FakeRegistry()
     const options = { 'value.subject.name.strategy': `io.confluent.kafka.serializers.subject.${strategy}` }
     await converterOf('avro', options, registry).encode('orders', envelope, change)
     expect(registry.subjects).toEqual([subject])
   })
 
-  test.each(['avro', 'auto'])('does not make %s blame the record while it is unavailable', async (name) => {
+  test.each(['avro', 'auto'])('being unavailable does not cause a RecordError in the converter %s', async (name) => {
     const registry = new FakeRegistry()
     const bytes = (await converterOf('avro', {}, registry).encode('orders', envelope, change))!
     const converter = converterOf(name, {}, registry)
@@ -311,7 +311,7 @@ describe('the registry', () => {
     expect((await converter.decode('orders', bytes, [])).value).toEqual(change)
   })
 
-  test('finds the schema id in a header', async () => {
+  test('is queried with the schema id from a header', async () => {
     const registry = new FakeRegistry()
     const bytes = (await converterOf('avro', {}, registry).encode('orders', envelope, change))!
     const headers = [{ key: '__value_schema_id', value: bytes.subarray(0, 5) }]
@@ -319,7 +319,7 @@ describe('the registry', () => {
   })
 
   test.each(['avro', 'protobuf', 'json-schema'])(
-    'makes %s fail only with a RecordError for damaged data',
+    'converter %s fails only with a RecordError if the data is damaged',
     async (name) => {
       const random = seededRandom(3)
       const data = new DataGenerator(random, { nestsCollections: false })

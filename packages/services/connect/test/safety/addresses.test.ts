@@ -89,7 +89,7 @@ describe('allowedAddress', () => {
       await expect(check(host, settings)).rejects.toThrow('is not in connect.allowed.hosts')
   })
 
-  test('opens a special address that is listed itself', async () => {
+  test('allows a loopback or link-local address that is listed explicitly', async () => {
     expect(await check('localhost', { allowedHosts: ['localhost'] })).toBe('127.0.0.1')
     expect(await check('127.0.0.1', { allowedHosts: ['*', '127.0.0.0/8'] })).toBe('127.0.0.1')
     expect(await check('169.254.0.7', { allowedHosts: ['169.254.0.7'] })).toBe('169.254.0.7')

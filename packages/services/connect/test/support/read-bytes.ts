@@ -4,7 +4,9 @@ import { type FileRow, fileStart, UnreadableFile } from '../../src/formats/read/
 import { Config } from '../../src/kit/index.ts'
 import { plainJson } from '../../src/values/index.ts'
 
-/** Reads a file from memory. `texts` has the JSON of each row or its problem, and last the problem of the file. */
+/**
+ * Reads a file from memory. `texts` has the JSON or the problem of each row, followed by any problem of the whole file.
+ */
 export async function readBytes(
   content: string | Buffer,
   given: Record<string, string>,

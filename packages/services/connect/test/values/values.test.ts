@@ -14,7 +14,7 @@ test.each([
   expect(decimalText(Buffer.from(hex, 'hex'), scale)).toBe(text)
 })
 
-test.each(['1.234', 'NaN', '', '1e999999999'])('has no decimal with the scale 2 for %j', (text) => {
+test.each(['1.234', 'NaN', '', '1e999999999'])('cannot convert %j to a decimal with the scale 2', (text) => {
   expect(decimalBytes(text, 2)).toBeUndefined()
 })
 

@@ -33,7 +33,7 @@ export class BrokerEnd {
     })
   }
 
-  /** Closes the connections of the previous caller. Without a caller, new connections are refused. */
+  /** Closes the connections of the previous caller. If `caller` is undefined, new connections are refused. */
   actFor(caller: Pick<Caller, 'openLink'> | undefined): void {
     this.#caller = caller
     for (const id of this.#links.keys()) this.#end(id, 'the request has ended')

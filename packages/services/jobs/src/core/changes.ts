@@ -1,7 +1,7 @@
 import { HttpError } from '@gregor/http'
 import type { StoredJob } from '../job.ts'
 
-/** A compare-and-set on one name. Null stands for a job that does not exist. */
+/** A compare-and-set on the job with this name. Null stands for a job that does not exist. */
 export interface Change {
   readonly name: string
   readonly expectedRevision: string | null
@@ -15,7 +15,9 @@ export interface Placement {
   readonly jobsMax: number
 }
 
-/** Returns the job as it must be stored. If an earlier attempt has made the change, it returns the stored job itself. */
+/**
+ * Returns the job to store. If an earlier attempt has already applied the change, it returns the stored object itself.
+ */
 export function decide({ name, expectedRevision, next }: Change, placement: Placement): StoredJob | null {
   const current = placement.jobs.get(name) ?? null
   if (current?.revision === next?.revision) return current

@@ -10,7 +10,10 @@ interface ClusterView {
   topicByName(name: string): unknown
 }
 
-/** Explains why a topic that every job needs cannot be created. A task would only see that no coordinator is available. */
+/**
+ * Explains why an internal topic that every job needs cannot be created. Without this check, a task would only see that
+ * no coordinator is available.
+ */
 export function coordinatorTopicProblem(
   image: ClusterView,
   settings: Readonly<Record<(typeof replicaKeys)[number][1], number>>

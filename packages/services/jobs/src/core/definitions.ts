@@ -4,7 +4,7 @@ import type { StoredJob } from '../job.ts'
 const KEY_PREFIX = 'job:'
 const VERSION = 1
 
-/** Changes nothing. When it is committed, all earlier records are committed too. */
+/** A record that changes no definition. Once it is committed, all earlier records are known to be committed too. */
 export const noopRecord: TextRecord = { key: 'noop', value: null }
 
 export const recordOf = (name: string, job: StoredJob | null): TextRecord => ({

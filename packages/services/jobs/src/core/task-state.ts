@@ -11,7 +11,7 @@ const PAUSE_MS_MAX = 60_000
 export const nextPauseMs = (previousMs: number, ranMs: number): number =>
   previousMs === 0 || ranMs >= PAUSE_MS_MAX ? FIRST_PAUSE_MS : Math.min(2 * previousMs, PAUSE_MS_MAX)
 
-/** A job is only as far as its slowest task. The numbers that the tasks report are added up. */
+/** A job is `running` only if all of its tasks are. The numbers that the tasks report are added up. */
 export function combineReports(
   reports: readonly TaskReport[],
   taskCount: number

@@ -5,7 +5,7 @@ import { promisify } from 'node:util'
 
 const isLinux = process.platform === 'linux'
 
-/** Other systems need a `ps` process for each sample. */
+/** Memory is sampled less often on systems other than Linux, where each sample starts a `ps` process. */
 export const MEMORY_SAMPLE_MS = isLinux ? 100 : 500
 
 /** Returns 0 if the process has exited. */
@@ -21,7 +21,7 @@ export async function residentBytes(pid: number, platform = process.platform): P
   }
 }
 
-/** Makes the system prefer the broker to the process, both for CPU time and when it runs out of memory. */
+/** Gives the process a lower CPU priority than the broker, and makes Linux's OOM killer choose it first. */
 export async function lowerPriority(pid: number): Promise<void> {
   const { PRIORITY_BELOW_NORMAL, PRIORITY_LOW } = constants.priority
   const priority = Math.min(getPriority() + PRIORITY_BELOW_NORMAL, PRIORITY_LOW)

@@ -29,7 +29,7 @@ class RunningChild implements Child {
     this.#options = options
     const flags = [
       `--max-old-space-size=${Math.ceil(options.memoryBytes / 2 ** 20)}`,
-      // V8 would derive a large young generation from that limit, in which dead buffers wait long to be freed.
+      // V8 would derive a large young generation from the heap limit, which delays the collection of unused buffers.
       '--max-semi-space-size=8',
       // By default, the heap may grow to four times its live size between collections.
       '--heap-growing-percent=100',
@@ -76,7 +76,8 @@ class RunningChild implements Child {
     const socket = (this.#process.stdio as unknown as (Socket | undefined)[] | undefined)?.[descriptor]
     const end = new BrokerEnd({ ...this.#options, write: (chunks) => socket && writeChunks(socket, chunks) })
     socket?.on('error', () => {})
-    // The priority is lowered only after the code is loaded, which would otherwise take seconds on a busy machine.
+    // The priority is lowered only after the child has loaded its code, because loading at a low priority takes seconds
+    // on a busy machine.
     socket?.once('data', () => void lowerPriority(this.pid!))
     socket?.on('data', (chunk: Buffer) => {
       try {

@@ -5,14 +5,20 @@ import type { TaskFailure } from '../task.ts'
 import { JobProcess } from './job-process.ts'
 import type { RunnerPorts } from './ports.ts'
 
-/** A job that has failed counts as failed until it has run for this long, so that a crash loop is never `running`. */
+/**
+ * After a failure, a job is shown as failed until it has run for this long, so that a crash loop never appears as
+ * `running`.
+ */
 const RECOVERED_MS = 10_000
 const ERROR_CHARACTERS_MAX = 2000
 
 /** Keeps one revision of a job in its target state on this broker, until `stop` is called. */
 export class Assignment {
   readonly job: StoredJob
-  /** Resolves when the previous revision's process has exited and, if the job is paused, when it is fenced. */
+  /**
+   * Resolves when the previous revision's process has exited and, for a paused or stopped job, when its transactional
+   * ids are fenced.
+   */
   readonly settled: Promise<void>
   /** Resolves after `stop`, when no process is left. */
   readonly done: Promise<void>

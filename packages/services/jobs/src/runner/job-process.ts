@@ -17,7 +17,7 @@ const HUNG_MS = 60_000
 /** One run of a job's tasks in a child process. */
 export class JobProcess {
   readonly reports = new Map<number, TaskReport>()
-  /** When every task had first reported. */
+  /** The time at which all tasks had reported at least once. */
   reportedAtMs: number | undefined
   readonly #job: StoredJob
   readonly #ports: RunnerPorts

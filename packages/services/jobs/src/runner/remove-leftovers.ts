@@ -10,7 +10,8 @@ export async function removeLeftovers(
   idsInUse: () => readonly string[]
 ): Promise<void> {
   const { image } = node.metadata
-  // These are listed before the definitions are read, so the definitions include every job that has created one.
+  // Directories and topics are listed before the definitions are read, so that those of a new job are never mistaken
+  // for leftovers.
   const ids = await directories.list()
   const topics = store.leaders[0] === node.nodeId ? Array.from(image.topics.values(), ({ name }) => name) : []
   const { jobs, unreadable } = await store.current()

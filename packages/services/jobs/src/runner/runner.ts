@@ -91,7 +91,10 @@ export class Runner {
     return [...wanted.values()]
   }
 
-  /** A job is stopped at once, but started only from up-to-date definitions, because it may have been paused. */
+  /**
+   * Stops jobs immediately, but starts a job only after reading the latest definitions, because it may have been paused
+   * in the meantime.
+   */
   #check(): void {
     if (this.#stopUnwanted().length === 0 || this.#isReading) return
     this.#isReading = true

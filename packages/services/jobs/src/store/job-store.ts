@@ -27,7 +27,7 @@ export class JobStore {
 
   constructor(node: HttpNode) {
     this.#node = node
-    // A change can be repeated safely, even if its write is committed later.
+    // Retrying a change is safe, even if the write that failed is committed later.
     this.#log = new BrokerPartitionLog(node, {
       topic: jobsTopic,
       appendError: (_, problem) => new Unavailable(problem)

@@ -12,7 +12,7 @@ import { groupIdOf, stateTopicOf, transactionalIdsOf } from '../core/names.ts'
 import type { JobDefinition } from '../job.ts'
 
 const TIMEOUT_MS = 5000
-/** Clusters of 1, 2, 3, 4, 6 and 12 brokers can divide this number evenly. */
+/** This number of partitions is spread evenly over 1, 2, 3, 4, 6 or 12 brokers. */
 const JOB_PARTITIONS = 12
 const MIB = 1024 * 1024
 /** The last version of OffsetFetch that identifies topics by name. */
@@ -57,7 +57,10 @@ export class JobResources {
     }
   }
 
-  /** Keeps a connector's offsets, which are in the state topic for a source, and in the group for a sink. */
+  /**
+   * Deletes a job's state topic and group, but keeps a connector's offsets: a source keeps its state topic, and a sink
+   * keeps its group.
+   */
   async remove(job: JobDefinition): Promise<void> {
     if (job.connector?.type !== 'source') await this.deleteTopic(stateTopicOf(job))
     if (job.connector !== undefined || !this.#exists(internalTopics.consumerOffsets)) return

@@ -7,7 +7,7 @@ import { connectorOf } from '../stored-connectors.ts'
 import { offsetStoreOf } from './offset-store.ts'
 import type { OffsetStore } from './ports.ts'
 
-/** The text is built here because a position, such as an LSN, may not fit in a JavaScript number. */
+/** The JSON is built as text because a position, such as an LSN, may not fit in a JavaScript number. */
 export async function readOffsets(request: HttpRequest): Promise<HttpResponse> {
   const offsets = await offsetStoreOf(request, await connectorOf(request)).read()
   const textOf = (fields: OffsetFields | null): string => fieldsText(Object.entries(fields ?? {}))

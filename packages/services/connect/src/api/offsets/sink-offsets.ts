@@ -62,7 +62,10 @@ export function sinkOffsets(request: HttpRequest, connector: Connector): OffsetS
   }
 }
 
-/** Other sinks stop at such an offset, but a share group would skip the records up to it. */
+/**
+ * Rejects an offset beyond the end of its partition. Other sinks stop at such an offset, but a share group would skip
+ * the records up to it.
+ */
 async function checkEnds(request: HttpRequest, offsets: readonly KafkaOffset[]): Promise<void> {
   const ends = await asBroker(request, (session) => retry(session, () => endOffsets(session.cluster, offsets)))
   const beyond = ends.find((end, at) => offsets[at]!.offset > end.offset)

@@ -24,7 +24,7 @@ const logicalNames = new Map<string | undefined, string>([
   [logicalTypes.timestamp, 'timestamp-millis']
 ])
 
-/** Other maps become arrays of entries, because the keys of an Avro map are strings. */
+/** An Avro map needs string keys, so a map with other keys becomes an array of entries. */
 export const hasStringKeys = ({ keys }: { readonly keys: Schema }): boolean => keys.type === 'string' && !keys.optional
 
 const hasDefault = (schema: Schema): boolean => (schema.default ?? null) !== null

@@ -8,10 +8,13 @@ import { withExactNumbers } from '../json/schema-json.ts'
 import { type FormatOptions, type FormatReader, NoConnectSchema } from '../registry/format.ts'
 import { JsonSchemaMapper } from './schema.ts'
 
-/** A double keeps any number that has fewer digits than this. */
+/** Matches numbers that a double may not hold exactly: those with 16 or more digits, or with a three-digit exponent. */
 const LONG_NUMBER = /[\d.]{16}|\d[eE]\d{3}/
 
-/** A record that its struct cannot hold completely, such as one with an undeclared property, is read without a schema. */
+/**
+ * A record that does not fit the mapped struct without loss, such as one with an undeclared property, is read without a
+ * schema.
+ */
 export function jsonSchemaReader(source: SchemaSource, { isNative, replacesNull }: FormatOptions): FormatReader {
   const root = parseJson(source.text)
   if (!root.ok) throw new NoConnectSchema()

@@ -20,7 +20,7 @@ function indexOf(json: Json): number {
   return index instanceof JsonNumber ? index.value : Number.MAX_SAFE_INTEGER
 }
 
-/** The schemas of SQL queries allow these strings beside a number, and the reader of floats accepts them. */
+/** The schemas of SQL queries allow these strings as an alternative to a number, and the float reader accepts them. */
 function isNotFinite(branch: JsonObject): boolean {
   const values = listOf(branch.get('enum'))
   return values.length === NOT_FINITE.length && values.every((value) => NOT_FINITE.includes(value))
@@ -95,7 +95,7 @@ export class JsonSchemaMapper {
       }
     const required = listOf(json.get('required'))
     const properties = [...objectOf(json.get('properties'))].sort(([, a], [, b]) => indexOf(a) - indexOf(b))
-    // A converter marks optional fields with a choice of null, and lists no field as required.
+    // A converter marks an optional field with a `oneOf` that includes null, and lists no field as required.
     const fields = properties.map(([name, property]) => ({
       name,
       schema: this.map(property, !required.includes(name) && !objectOf(property).has('connect.index'))

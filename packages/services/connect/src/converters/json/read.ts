@@ -18,7 +18,7 @@ export interface ReadOptions {
 const integerBits = { int8: 8, int16: 16, int32: 32, int64: 64 } as const
 const BASE64 = /^[A-Za-z0-9+/]*={0,2}$/
 
-/** The only member of an object that stands for a long integer. */
+/** A long integer is replaced with an object that has only this member, whose value is the integer's digits. */
 const DIGITS = '\0\0long'
 const LONG_INTEGER = /([:,[])(-?[1-9]\d{16,})(?=[,}\]])/g
 
@@ -79,7 +79,7 @@ function compile(schema: Schema, readerOf: (schema: Schema) => JsonReader, isLos
   }
 }
 
-/** Kafka writes the entries of a map with other keys as pairs, and Confluent writes them as objects. */
+/** If a map's keys are not strings, Kafka writes its entries as pairs, and Confluent writes them as objects. */
 function entriesOf(json: unknown, hasStringKeys: boolean): unknown[][] {
   if (hasStringKeys && isObject(json)) return Object.entries(json)
   if (!Array.isArray(json)) return mismatch(hasStringKeys ? 'must be an object' : 'must be an array of pairs')

@@ -102,7 +102,7 @@ class ProtoMapper {
     })
   }
 
-  /** The result converts the message that contains the field. */
+  /** The returned `convert` takes the message that contains the field, not the field's value. */
   #field(field: ProtoMessageField): NamedMapped {
     const { schema, convert } = this.#content(field)
     const canBeUnset = !field.repeated && !field.map && (field.hasPresence || messageOf(field) !== undefined)

@@ -96,7 +96,7 @@ export class ProtoPrinter {
   }
 
   #metaOf({ type, name, parameters }: Schema): string {
-    // Confluent's converter drops the names of Debezium's types, so a sink would take a date for an integer.
+    // Confluent's converter drops the names of Debezium's types, so a sink would mistake a date for an integer.
     const typeName = this.#options.isNative && name?.startsWith('io.debezium.') ? name : undefined
     const params =
       name === logicalTypes.decimal

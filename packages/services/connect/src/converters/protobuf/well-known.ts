@@ -60,7 +60,7 @@ function daysOf({ year, month, day }: Parts): number {
   return date.getTime() / 86_400_000
 }
 
-/** Maps the messages that stand for a single value. Confluent's converter cuts times off after the milliseconds. */
+/** Maps the messages that stand for a single value. Confluent's converter truncates times to milliseconds. */
 export function wellKnown(
   fullName: string,
   params: ReadonlyMap<string, string>,

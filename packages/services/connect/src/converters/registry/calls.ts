@@ -10,7 +10,10 @@ export interface Registration {
   readonly mayRegister: boolean
 }
 
-/** What a connector's process can ask the registry. A call rejects if an operator can remove the cause of its failure. */
+/**
+ * The registry calls of a connector's process. A call rejects for a failure that an operator can fix, as opposed to a
+ * bad record.
+ */
 export interface RegistryCalls {
   /** Returns null if there is no such schema, or an error if records with this schema cannot be decoded. */
   'connect.schema': (input: { tag: SchemaTag; topic: string }) => Promise<Result<SchemaSource | null, string>>

@@ -3,7 +3,10 @@ import { RecordError, type Schema, type Value } from '../../kit/index.ts'
 import type { TypedValue } from '../../values/index.ts'
 
 export interface FormatOptions {
-  /** Set under a short name. Types that Confluent's converters would truncate or wrap then keep their meaning. */
+  /**
+   * Set if the converter is selected by its short name. Types that Confluent's converters would truncate or wrap then
+   * keep their meaning.
+   */
   readonly isNative: boolean
   readonly replacesNull: boolean
   readonly scrubsNames: boolean

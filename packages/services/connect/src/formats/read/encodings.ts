@@ -20,13 +20,13 @@ export function encodingOf(head: Buffer, configured: string | undefined): string
   return unmarkedUtf16(head) ?? (configured && new TextDecoder(configured).encoding)
 }
 
-/** The Western, Central European, Turkish and Baltic code pages of Windows agree on these letters and signs. */
+/** The Western, Central European, Turkish and Baltic code pages of Windows agree on these letters and symbols. */
 const commonLetters = /^(?=(?:[^a-z]*[a-z]){2})[A-Za-zÄÖÜÉÓäöüéóß]+$/i
 const commonSigns = /^(?:[\u0080\u0096\u00a0§]+|°[CF]?)$/
 
 /**
- * Whether a line can be read as Windows-1252 without a guess. Most other bytes cannot: 0xE8 is è in French but č in
- * Czech. A word without ASCII letters could be Cyrillic, Greek or Chinese.
+ * Whether a line can be read as Windows-1252 without guessing. Most other non-ASCII bytes are ambiguous: 0xE8 is è in
+ * French but č in Czech. A word without ASCII letters could be Cyrillic, Greek or Chinese.
  */
 export const isPlainlyWindows1252 = (line: Buffer): boolean =>
   (line.toString('latin1').match(/[A-Za-z\u0080-\u00ff]+/g) ?? []).every(
@@ -34,8 +34,9 @@ export const isPlainlyWindows1252 = (line: Buffer): boolean =>
   )
 
 /**
- * Whether a line of a file that is said to be in a code page is in fact UTF-8. Such text is valid UTF-8 only if each of
- * its accented letters is followed by a sign, as in „Spaß“ or "CAFÉ’S". These give rare characters, which are excluded.
+ * Whether a line is in fact UTF-8, although a code page is configured. Text in a code page is valid UTF-8 only if each
+ * accented letter is followed by a symbol, as in „Spaß“ or "CAFÉ’S". Such pairs decode to rare characters, so a line
+ * with those characters is not treated as UTF-8.
  */
 export const isPlainlyUtf8 = (line: Buffer): boolean =>
   isUtf8(line) && !/[\u0240-\u02ff\u0700-\u07ff]|[A-Za-z][\u0370-\u06ff]/.test(line.toString())

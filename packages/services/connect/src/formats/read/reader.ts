@@ -16,7 +16,7 @@ export interface Position {
   readonly checksum?: number
   /** Avro only: how many rows of the block have been read. */
   readonly blockRows?: number
-  /** CSV only: the decimal mark that earlier rows have shown. */
+  /** CSV only: the decimal mark that was detected in earlier rows. */
   readonly decimalMark?: 'point' | 'comma'
 }
 

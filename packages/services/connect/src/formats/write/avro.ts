@@ -29,7 +29,8 @@ export const avroFormat = (compression: Compression): FileFormat => ({
     const { json, write } = avroTypeOf({ ...schema, optional: false })
     const codec = codecs[compression]
     const schemaText = JSON.stringify(json)
-    // The marker is usually random. This one gives the same file when the same rows are encoded again.
+    // The sync marker is usually random. Deriving it from the schema gives an identical file when the same rows are
+    // encoded again.
     const marker = createHash('sha256').update(schemaText).digest().subarray(0, 16)
 
     const header = new AvroWriter()

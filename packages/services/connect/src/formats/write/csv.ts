@@ -21,7 +21,7 @@ export function csvFormat({ delimiter, isForSpreadsheets }: CsvSettings): FileFo
     stringify(rows, { delimiter, record_delimiter: '\r\n', quoted_match: /^$|[\r\n]/ })
   const cellOf = (schema: Schema): ((value: Value) => string) => {
     const text = textOf(schema)
-    // A spreadsheet may convert numbers, booleans and times, which is what their types ask for.
+    // Numbers, booleans and times are not escaped, because a spreadsheet is supposed to convert them.
     const usual = isTextDecimal(schema) ? DECIMAL : schema.name?.startsWith('io.debezium.time.') ? TIME : undefined
     if (schema.type === 'string' && usual !== undefined)
       return (value) => (usual.test(value as string) ? (value as string) : protect(value as string))

@@ -18,7 +18,7 @@ export interface FileFormat {
    * on, because a bad record can no longer be set aside once it is part of a file.
    */
   prepare(row: Row): Row
-  /** Equal rows give equal bytes. */
+  /** The output is deterministic: the same rows always produce the same bytes. */
   encode(rows: Rows): AsyncIterable<Uint8Array>
 }
 

@@ -12,7 +12,10 @@ const DEPTH_MAX = 16
 
 type Kind = 'null' | 'boolean' | 'number' | 'string' | 'bytes' | 'array' | 'object'
 
-/** Finds a schema that holds all of the values without a schema that it has seen, with every field and every digit. */
+/**
+ * Infers a schema for schemaless values. The schema holds every value that was added, without losing a field or a
+ * digit.
+ */
 export class Inference {
   readonly #depth: number
   readonly #budget: { fields: number }

@@ -23,7 +23,7 @@ export type Leaf = LeafType & {
   readonly convert?: (value: Value) => Value
 }
 
-/** Most readers of Parquet support no more digits. */
+/** Most Parquet readers support at most this many digits. */
 export const PRECISION_MAX = 38
 const PRECISION = 'connect.decimal.precision'
 const INT64_MAX = 2n ** 63n - 1n

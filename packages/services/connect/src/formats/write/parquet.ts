@@ -6,7 +6,7 @@ import { type Leaf, leafOf } from './leaves.ts'
 import { isGroup } from './merge-schemas.ts'
 import { sizeOf, tableOf, typedRow } from './table.ts'
 
-/** A row group is built in memory, where it takes many times its size. */
+/** A row group is built in memory, where it takes many times its encoded size. */
 const GROUP_BYTES = 3 * 1024 * 1024
 /** The library keeps several arrays with an entry for each value of a column, even if the value is null. */
 const CELL_BYTES = 8

@@ -14,7 +14,7 @@ export interface Table {
 
 /** The name of the only column if the values are not structs or objects. */
 const VALUE = 'value'
-/** A small row becomes large if the table has many columns. */
+/** Chunks are limited by cells, because even a small row becomes large if the table has many columns. */
 const CHUNK_CELLS = 50_000
 /**
  * A Parquet writer keeps metadata in memory for each column of each row group, and the number of row groups grows with
@@ -97,7 +97,7 @@ function columnCount(schema: Schema): number {
   return isGroup(schema) ? schema.fields.reduce((sum, field) => sum + columnCount(field.schema), 0) : 1
 }
 
-/** Returns a string's schema if the objects have too many different keys to be stored as columns. */
+/** Returns a string schema if the objects have too many different keys to be stored as columns. */
 async function inferredSchema(rows: Rows): Promise<Schema> {
   const inference = new Inference()
   let [count, bytes] = [0, 0]

@@ -4,7 +4,7 @@ import { type KafkaOffset, RecordError, type SinkRecord } from '../../kit/index.
 import type { BadRecord, Stage } from '../bad-records.ts'
 import type { Codec } from '../task-parts.ts'
 
-/** The place of a sink's record. It also keeps the original bytes, which a dead letter needs. */
+/** The topic, partition and offset of a sink's record. It also keeps the original bytes, which a dead letter needs. */
 export class Origin implements KafkaOffset {
   readonly topic: string
   readonly partition: number
@@ -29,8 +29,8 @@ export class Origin implements KafkaOffset {
 }
 
 /**
- * Applies the converters and transforms, and adds the results to `decoded`. It waits only for a new schema or a bad
- * record. If it throws, `decoded` has the records before the failure.
+ * Applies the converters and transforms, and adds the results to `decoded`. It awaits only when it meets a new schema
+ * or a bad record. If it throws, `decoded` has the records before the failure.
  */
 export async function decodeRecords(
   origins: readonly Origin[],

@@ -3,7 +3,7 @@ import { type KafkaOffset, RecordError, type SinkBatch, type SinkRecord } from '
 
 export interface HalvingPorts {
   readonly write: (batch: SinkBatch) => Promise<void>
-  /** Resolves when the offsets may pass the record. */
+  /** Resolves when it is safe to commit an offset beyond the record. */
   readonly reject: (record: SinkRecord, error: RecordError) => Promise<void>
 }
 

@@ -6,7 +6,9 @@ import type { AssignedPartition, TaskContext } from '../../kit/index.ts'
 
 type Topic = Pick<MetadataResponseTopic, 'name' | 'topicId' | 'errorCode'> & { readonly partitions: readonly unknown[] }
 
-/** Decides which partitions a sink's task reads. A partition never moves to another task when others appear. */
+/**
+ * Decides which partitions a sink's task reads. Adding topics or partitions never moves a partition to another task.
+ */
 export class InputTopics {
   /** Null if `topics.regex` selects the topics. */
   readonly names: readonly string[] | null

@@ -10,7 +10,10 @@ const TOPIC_ID_PREFIX = 'topicId='
 /** The group has no members, so an offset expires unless it is committed again within `offsets.retention.minutes`. */
 const REFRESH_INTERVAL_MS = 30_000
 
-/** Writes a sink's offsets, state and dead letters. It uses transactions, because a fenced task cannot commit them. */
+/**
+ * Writes a sink's offsets, state and dead letters. It uses transactions, so that a fenced task cannot write any of
+ * these.
+ */
 export class SinkCommits {
   readonly #parts: Pick<TaskParts, 'kafka' | 'producer'>
   readonly #oneAtATime = new Semaphore(1)
@@ -28,7 +31,7 @@ export class SinkCommits {
     return this.#uncommitted.size > 0
   }
 
-  /** Returns the group's offsets. Call this before `advance` gets offsets of these partitions. */
+  /** Returns the group's offsets. Call this before passing offsets of these partitions to `advance`. */
   async load(partitions: readonly AssignedPartition[]): Promise<GroupOffset[]> {
     const { kafka } = this.#parts
     for (const { topic, topicId } of partitions) this.#topicIds.set(topic, topicId)

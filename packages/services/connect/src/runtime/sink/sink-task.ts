@@ -24,7 +24,10 @@ const COMMIT_INTERVAL_MS = 250
 const DISCOVERY_MS = 2000
 const FETCH_BYTES_MAX = 1 << 20
 
-/** One task of a sink. It reads its partitions without joining the group, because the runner has already placed it. */
+/**
+ * One task of a sink. It reads its partitions without joining the group, because the job runner has already assigned
+ * the task to a broker.
+ */
 export class SinkTask {
   readonly #parts: TaskParts
   readonly #commits: SinkCommits
@@ -113,7 +116,8 @@ export class SinkTask {
     const topics = new Set(partitions.map(({ topic }) => topic))
     await this.#commits.writeState(Array.from(topics, (topic) => topicRecord(topic, true)))
     await writer.write({ records: [], ends: starts })
-    // Committing the first positions shows the lag, and reveals records that retention deletes before the first write.
+    // Committing the start offsets makes the lag visible, and lets a successor detect records that retention has
+    // deleted before the first write.
     this.#commits.advance(starts)
     await this.#commits.commitOffsets()
   }

@@ -12,7 +12,7 @@ export interface EncoderPorts {
   readonly onBadRecord: (bad: BadRecord) => Promise<readonly PlacedRecord[]>
 }
 
-/** Applies the transforms and converters. It waits only for a new topic, a new schema or a bad record. */
+/** Applies the transforms and converters. It awaits only when it meets a new topic, a new schema or a bad record. */
 export async function encodeRecords(
   records: readonly ConnectRecord[],
   nowMs: number,

@@ -51,7 +51,10 @@ export async function logIn(client: Client, settings: FtpSettings, guard: Guard)
   await step('directory', `Cannot enter the directory ${settings.label}`, () => client.cd(directory))
 }
 
-/** The server chooses only the port of a data connection. Servers behind NAT often name an address that is useless. */
+/**
+ * Only the port of a data connection is taken from the server's response. Servers behind NAT often report an
+ * unreachable address.
+ */
 function usePassiveMode(client: Client, address: string, checkPort: (port: number) => Promise<void>): void {
   let command = 'EPSV'
   client.prepareTransfer = async (ftp) => {

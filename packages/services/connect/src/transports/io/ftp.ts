@@ -12,7 +12,7 @@ import { type FtpSettings, logIn } from './ftp-login.ts'
 /** The prefix keeps a server from interpreting a name that starts with a space, `-` or `~`. */
 const relative = (path: string): string => pathIn('.', path)
 
-/** FTP has one code for a file that is missing and a file that is forbidden. */
+/** FTP uses the same code, 550, for a missing file and for a denied permission. */
 function ifUnavailable(error: unknown): undefined {
   if (!(error instanceof FTPError) || error.code !== 550) throw error
 }
@@ -42,7 +42,8 @@ export class FtpTransport implements Transport {
       const listing: Listing = { files: [], skipped: [] }
       for (const { name, size, isFile, isDirectory } of await client.list()) {
         if (isDirectory || !isWanted(name)) continue
-        // LIST has minutes at best, and the times of MLSD may differ in precision from those that `stat` returns.
+        // LIST reports times to the minute at best, and the times of MLSD may differ in precision from those that
+        // `stat` returns.
         const time = isFile && isSafeName(name) && (await client.lastMod(relative(name)).catch(ifUnavailable))
         if (time) listing.files.push({ name, size, modifiedMs: time.getTime() })
         else listing.skipped.push(name)
@@ -75,7 +76,7 @@ export class FtpTransport implements Transport {
       client.close()
       throw failureOf(this, `read ${path}`, (await transfer) ?? error)
     } finally {
-      // Servers disagree on how a transfer is aborted, so an unfinished transfer costs its connection.
+      // Servers disagree on how a transfer is aborted, so the connection of an unfinished transfer is closed.
       if (this.#busy.delete(client)) client.close()
     }
   }
@@ -134,7 +135,7 @@ export class FtpTransport implements Transport {
     try {
       return await work(client)
     } catch (error) {
-      // After a failed transfer, a late response could be taken for the response to the next command.
+      // After a failed transfer, a late response could be mistaken for the response to the next command.
       client.close()
       throw failureOf(this, action, error)
     } finally {

@@ -83,7 +83,7 @@ export class LocalTransport implements Transport {
   async write(path: string, chunks: Chunks): Promise<void> {
     await this.#makeParents(path)
     const file = await this.#resolve(path)
-    // Truncating an existing file would also change the other names that it may have.
+    // Truncating an existing file would also change the content of its other hard links.
     await unlink(file).catch(ignoring('ENOENT'))
     const handle = await open(file, 'wx')
     try {
@@ -98,11 +98,11 @@ export class LocalTransport implements Transport {
     await this.#makeParents(to)
     const [source, target] = [await this.#resolve(from), await this.#resolve(to)]
     try {
-      // Unlike a rename, a link fails if the target exists.
+      // Unlike a rename, creating a hard link fails if the target exists.
       await link(source, target)
     } catch (error) {
       if ((await versionOf(target)) !== undefined) return false
-      // Some file systems have no links, and Linux permits none to files of other users.
+      // Some file systems do not support hard links, and Linux forbids them for files of other users.
       if (!['EPERM', 'ENOTSUP', 'ENOSYS'].includes(codeOf(error))) throw error
       await rename(source, target)
       await syncDirectory(dirname(target))
@@ -124,7 +124,7 @@ export class LocalTransport implements Transport {
 
   close(): void {}
 
-  /** Resolves the links above the file. The file itself is never followed if it is a link. */
+  /** Resolves symbolic links in the parent directories. If the file itself is a link, it is never followed. */
   async #resolve(path: string): Promise<string> {
     const directory = await this.#guard.path(this.label)
     const file = pathIn(directory, path)

@@ -6,7 +6,9 @@ import { isSafeName, parentsOf, pathIn } from '../paths.ts'
 import { type Chunks, failureOf, type FileVersion, type Listing, type Transport } from '../transport.ts'
 import { SftpSession } from './sftp-session.ts'
 
-/** Every server accepts requests of this size. Several requests are sent at once to hide the round trip. */
+/**
+ * Every server accepts requests of this size. Several requests are sent concurrently to hide the round-trip latency.
+ */
 const REQUEST_BYTES = 32 << 10
 const WINDOW_BYTES = 16 * REQUEST_BYTES
 const status = { endOfFile: 1, noSuchFile: 2 }

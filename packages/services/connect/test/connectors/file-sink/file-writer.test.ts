@@ -32,17 +32,20 @@ describe('closing files', () => {
       { ...confluent, 'rotate.interval.ms': '1000', 'timestamp.extractor': 'Record' },
       'orders/partition=0/orders+0+0000000005.json'
     ]
-  ])('writes a quiet topic after ten minutes with %s, and only then reports its offsets', async (_, config, path) => {
-    const world = new World()
-    const { write } = await world.start(config)
-    expect(await write(recordsOf(5, 7), 8)).toEqual([5])
-    world.nowMs += 10 * MINUTE - 1
-    expect(await write()).toEqual([])
-    world.nowMs += 1
-    expect(await write()).toEqual([8])
-    expect(world.numbers).toEqual({ [path]: [5, 6] })
-    expect(await write([], 12)).toEqual([12])
-  })
+  ])(
+    'closes the file of an idle topic after ten minutes with %s, and only then reports its offsets',
+    async (_, config, path) => {
+      const world = new World()
+      const { write } = await world.start(config)
+      expect(await write(recordsOf(5, 7), 8)).toEqual([5])
+      world.nowMs += 10 * MINUTE - 1
+      expect(await write()).toEqual([])
+      world.nowMs += 1
+      expect(await write()).toEqual([8])
+      expect(world.numbers).toEqual({ [path]: [5, 6] })
+      expect(await write([], 12)).toEqual([12])
+    }
+  )
 
   test('closes a file when it reaches file.max.bytes', async () => {
     const world = new World()
@@ -179,7 +182,7 @@ describe('directories', () => {
     expect(await directoriesOf(config, [{ timestamp: NOON + 29 * MINUTE }])).toEqual(['orders/dt=2026-03-28/26h1215'])
   })
 
-  test('cannot be left through the value of a field or the name of a topic', async () => {
+  test('cannot be escaped through a field value or a topic name', async () => {
     const world = new World()
     const records = [
       ...['eu', '../../x', 'a\\b\r\n', '\ud800', null, 'x'.repeat(300)].map((region) => object({ region })),

@@ -4,7 +4,7 @@ import { NOON, recordOf, recordsOf, type TaskOptions, World } from './support/ta
 
 const HOUR = 3_600_000
 const END = 45
-/** Times jump between three hours, and the gaps are transaction markers. */
+/** The timestamps jump back and forth between hours, and the gaps in the offsets stand for transaction markers. */
 const log = recordsOf(0, END - 2)
   .filter(({ origin }) => origin.offset % 7 !== 6)
   .map((record, at) => ({ ...record, timestamp: NOON + (((at * at) % 5) % 3) * HOUR + (at % 4 === 3 ? 2 * HOUR : 0) }))
@@ -77,7 +77,7 @@ describe('after a kill before or after any step', () => {
   })
 })
 
-test('a predecessor that was frozen at any step adds nothing, whenever it wakes up', async () => {
+test('a predecessor that was frozen at any step writes no duplicates, whenever it resumes', async () => {
   for (const step of await stepsOf(hourly)) {
     for (const wakesAfter of [0, 2, 3, Infinity]) {
       const world = new World()
@@ -143,7 +143,7 @@ describe.each([
     expect(world.numbers).toEqual({ [path]: [7] })
   })
 
-  test('an old file with the same content counts as written', async () => {
+  test('an existing file with the same content is treated as already written', async () => {
     const world = new World()
     await (await world.start(config)).write(recordsOf(0, 1))
     expect(await (await world.start(config, options)).write(recordsOf(0, 1))).toEqual([1])

@@ -29,7 +29,7 @@ test.each([
   expect(check({ [key]: value })).toEqual([{ key, message: expect.any(String) }])
 })
 
-test('only warns about a key that tunes Debezium', () => {
+test('only warns about a Debezium tuning key', () => {
   expect(check({ 'max.batch.size': '100' })).toMatchObject([{ key: 'max.batch.size', isWarning: true }])
 })
 

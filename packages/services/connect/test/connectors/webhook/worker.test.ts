@@ -82,7 +82,7 @@ describe('the webhook worker', () => {
     ['responds with 503', () => responseOf(503), 1],
     ['cannot be reached', unreachable, 1],
     ['responds with 500, which one record could cause', () => responseOf(500), 5]
-  ])('takes no backlog and only renews its locks while the receiver %s', async (_, fail, taken) => {
+  ])('does not acquire the backlog, and only renews its locks, while the receiver %s', async (_, fail, taken) => {
     let isDown = true
     const { state, advance, accepted } = start(600, () => (isDown ? fail() : responseOf(200)))
     await advance(22)
@@ -93,7 +93,7 @@ describe('the webhook worker', () => {
     expect([accepted(), state.details]).toEqual([600, { error: null }])
   })
 
-  test('takes nothing more once an outage has begun', async () => {
+  test('acquires no more records once an outage has begun', async () => {
     let takenBefore: number | undefined
     const { state, advance } = start(2000, (offset) => {
       if (offset < 300) return responseOf(200)
@@ -118,7 +118,7 @@ describe('the webhook worker', () => {
     expect(state.requests).toBe(2)
   })
 
-  test('stops repeating a request whose lock is lost, because later records of its key may have been sent', async () => {
+  test('stops retrying a request whose lock is lost, because later records of its key may have been sent', async () => {
     const { state, advance } = start(1, () => responseOf(503), { status: 'lost', why: 'expired' })
     await advance(7)
     const { requests } = state

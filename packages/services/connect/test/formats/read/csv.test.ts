@@ -45,7 +45,7 @@ describe.each<[string, string | Buffer, Record<string, string>?]>([
     { 'csv.columns': 'zip,name,amount', 'csv.header.line': '1' }
   ]
 ])('a file with %s', (_form, content, given = {}) => {
-  test('gives the same records as a clean file, also when it is continued after any row', async () => {
+  test('gives the same records as a clean file, also when reading resumes after any row', async () => {
     const config = { ...typed, ...given }
     const { rows, texts } = await readBytes(content, config)
     expect(texts).toEqual(expected)
@@ -156,7 +156,7 @@ test('a row of totals is rejected only at the end of the file', async () => {
   ])
 })
 
-test('a number with two readings is rejected until the decimal mark is known', async () => {
+test('an ambiguous number is rejected until the decimal mark is known', async () => {
   const content = 'name;amount\na;1.230\n'
   expect(await textsOf(content, typed)).toEqual([
     containing('could be 1.230 or 1230; set csv.decimal.mark=point or csv.decimal.mark=comma')
@@ -164,7 +164,7 @@ test('a number with two readings is rejected until the decimal mark is known', a
   expect(await textsOf(content, { ...typed, 'csv.decimal.mark': 'comma' })).toEqual(['{"name":"a","amount":1230.00}'])
 })
 
-test('a position keeps the decimal mark that a late row has shown', async () => {
+test('a position stores a decimal mark that was detected late in the file', async () => {
   const content = `name;amount\n${'a;1\n'.repeat(200)}b;2,5\nc;1.230\n`
   const { rows } = await readBytes(content, typed)
   expect((await readBytes(content, typed, rows[200]!.next)).texts).toEqual(['{"name":"c","amount":1230.00}'])

@@ -13,7 +13,7 @@ const recordAt = (partition: number, offset: number, isBad: boolean): SinkRecord
 })
 
 describe('writeHalving', () => {
-  test('writes or rejects each record once and in order, and no offset passes a record before that', async () => {
+  test('writes or rejects each record once and in order, before its offset advances', async () => {
     const shapes = fc.array(fc.tuple(fc.nat(2), fc.nat(9)), { maxLength: 60 })
     const property = fc.asyncProperty(shapes, async (shape) => {
       const records = shape.map(([partition, kind], offset) => recordAt(partition, offset, kind === 0))

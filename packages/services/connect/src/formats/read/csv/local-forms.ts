@@ -5,7 +5,10 @@ import { UnreadableFile } from '../reader.ts'
 export type DateOrder = 'dmy' | 'mdy'
 
 const commaNumber = /^-?(?:0|[1-9]\d*|[1-9]\d{0,2}([.\s'’])\d{3}(?:\1\d{3})*)(?:,\d+)?$/
-/** Unlike `1,2`, these can be neither a list of two numbers nor a number with a thousands separator. */
+/**
+ * Unlike `1,2`, values that match this pattern can be neither a list of two numbers nor a number with a thousands
+ * separator.
+ */
 const certainDecimal = /^-?0,|,0\d?$|^-\d+,\d\d?$|\d[.\s'’]\d{3},/
 const cents = /,\d\d$/
 const withComma = new NumberReader(';', 'comma')
@@ -19,8 +22,8 @@ export interface TextSample {
 }
 
 /**
- * Finds the columns without a type whose numbers have decimal commas, and returns for each the function that writes them
- * with a point. Throws if the sample leaves open whether they are numbers.
+ * Finds the untyped columns whose numbers have decimal commas. For each column, it returns a function that rewrites a
+ * cell with a decimal point. Throws if the sample does not show whether the cells are numbers.
  */
 export function decimalColumns({ separator, mark, columns, rows }: TextSample): Map<number, (cell: string) => string> {
   const numeric = columns
@@ -40,7 +43,8 @@ export function decimalColumns({ separator, mark, columns, rows }: TextSample): 
       )
   }
   if (mark === 'point') return new Map()
-  // A column that starts with whole numbers can have fractions later, but its 1.234 may be a code.
+  // A column with only whole numbers in the sample can have fractions later. Only its cells with a comma are rewritten,
+  // because a cell such as 1.234 may be a code.
   return new Map(numeric.map(({ index, example }) => [index, rewriter(example === undefined ? /,/ : /\D/)]))
 }
 

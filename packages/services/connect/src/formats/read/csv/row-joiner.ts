@@ -2,8 +2,8 @@ import type { Line } from '../lines.ts'
 import { UnreadableFile } from '../reader.ts'
 
 /**
- * Whether the line ends inside a quoted cell. A quote after a letter or a digit, as in `5" disk`, opens no cell. Such a
- * row is rejected, and it must not take the following rows with it.
+ * Whether the line ends inside a quoted cell. A quote after a letter or a digit, as in `5" disk`, does not start a
+ * quoted cell. Such a row is rejected, and the following rows must not be joined to it.
  */
 function endsInQuotes(text: string, startsInQuotes: boolean): boolean {
   let isOpen = startsInQuotes

@@ -137,7 +137,9 @@ export class Table {
     }
   }
 
-  /** The result depends only on the sample, and not on a mark that a later row has shown to a predecessor. */
+  /**
+   * The result depends only on the sample, and not on a decimal mark that a previous task has learned from a later row.
+   */
   #decimalColumns(sample: readonly Line[], { types, decimalMark }: CsvOptions): ReturnType<typeof decimalColumns> {
     const { separator, headerLine, names } = this.layout
     const below = sample.filter(({ line }) => line > headerLine)

@@ -78,7 +78,7 @@ export function assemblerOf(root: SchemaTree, bytesMax: number): Assembler {
   return struct([root])
 }
 
-/** Returns a function that reports whether the node is null or empty here, and that passes it if so. */
+/** Returns a function that reports whether the node is null or empty here, and that skips its entry if so. */
 function absence(path: Path, { columns }: Assembler): () => boolean {
   const level = definitionLevel(path)
   return () => {

@@ -32,7 +32,7 @@ export class Column {
   readonly path: readonly SchemaTree[]
   /** The size of the strings and byte arrays that were read. The caller resets it. */
   bytesRead = 0
-  /** How many rows start in the decoded pages and have not been read. The caller counts it down. */
+  /** How many rows start in the decoded pages and have not been read. The caller decrements it. */
   rowStarts = 0
   readonly #type: LeafType
   readonly #bytesMax: number
@@ -72,7 +72,7 @@ export class Column {
     return this.#pages[0]?.repetitions[this.#entryAt] ?? 0
   }
 
-  /** Passes an entry that has no value. */
+  /** Advances past the current entry without reading a value. */
   skip(): void {
     if (++this.#entryAt < this.#pages[0]!.count) return
     this.#pages.shift()

@@ -8,7 +8,7 @@ import type { Column } from './column.ts'
 
 /** The length of the footer and the magic number. */
 const TRAILER_BYTES = 8
-/** All columns together read this far ahead. */
+/** The total read-ahead of all columns. */
 const READ_AHEAD_BYTES = 8 << 20
 
 async function metadataOf(file: InputFile, bytesMax: number): Promise<FileMetaData> {

@@ -62,7 +62,9 @@ export interface TaskOptions {
   readonly id?: string
 }
 
-/** What outlives a task: the state, the files and the clock. Starting a task fences the previous one. */
+/**
+ * Holds everything that outlives a task: the state, the files and the clock. Starting a task fences the previous one.
+ */
 export class World {
   readonly state = new Map<string, string>()
   readonly files = new Map<string, Buffer>()
@@ -113,7 +115,10 @@ export class World {
       Array.from({ length: partitions }, (_, partition) => ({ topic: 'orders', partition, topicId })),
       committed === undefined ? [] : [{ topic: 'orders', partition: 0, offset: committed }]
     )
-    /** Returns the durable offsets. `end` is the next offset of partition 0, if it is not that after the records. */
+    /**
+     * Returns the durable offsets. `end` is the next offset of partition 0, if that differs from the offset after the
+     * last record.
+     */
     const write = async (records: readonly SinkRecord[] = [], end?: number): Promise<number[]> => {
       const ends = new Map(records.map(({ origin }) => [origin.partition, { ...origin, offset: origin.offset + 1 }]))
       if (end !== undefined) ends.set(0, { topic: 'orders', partition: 0, offset: end })
