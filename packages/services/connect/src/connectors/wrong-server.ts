@@ -1,9 +1,9 @@
 import { addressText, asError, type HostPort } from '@gregor/base'
 
-/** The database drivers fail with these words if the port is silent or belongs to another kind of server. */
+/** The database drivers report these errors if the port does not respond or belongs to another kind of server. */
 const symptoms = /ETIMEDOUT|timeout expired|establishing an SSL|terminated unexpectedly|Connection lost/
 
-/** Returns a handler for the failure of a login, which rethrows the error with the address and the likely cause. */
+/** Returns an error handler for connection attempts, which adds the address and the likely cause to such an error. */
 export const explainWrongServer =
   (address: HostPort, kind: string) =>
   (cause: unknown): never => {

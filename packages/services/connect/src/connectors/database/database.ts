@@ -35,7 +35,7 @@ export interface Column {
   readonly scale: number | undefined
   /** The database computes the column, and does not accept a value for it. */
   readonly isGenerated: boolean
-  /** The column's collation regards texts as equal that differ only in case. */
+  /** The column has a case-insensitive collation. */
   readonly ignoresCase?: boolean
 }
 
@@ -75,11 +75,11 @@ export interface Database {
   describe(name: TableName): Promise<Table | undefined>
   /** Describes a column that would be created with this type. */
   columnOfType(type: string): Column
-  /** Returns whether the user has this permission on a table, or may create the table. */
+  /** Returns whether the user has this permission on the table. */
   isAllowed(table: Table, permission: Permission): Promise<boolean>
   canCreate(name: TableName): Promise<boolean>
   isReadOnly(): Promise<boolean>
-  /** Takes a session name, and ends any other session with that name, so that its locks are released. */
+  /** Gives this session the name, and terminates any other session with that name so that its locks are released. */
   replaceSession(name: string): Promise<void>
   insert(set: RowSet): Promise<void>
   upsert(set: RowSet): Promise<void>

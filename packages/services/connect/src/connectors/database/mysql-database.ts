@@ -26,13 +26,13 @@ const kinds: readonly (readonly [RegExp, ColumnKind])[] = [
 
 /** Errors about a row whose SQLSTATE is not in class 22 (data) or 23 (constraints). */
 const rowErrors = new Set([1118, 1265, 1364, 1366, 1369, 1526, 3819])
-/** Even in strict mode, some changes of a value are only warnings or notes. */
+/** Even in strict mode, MySQL reports some truncations and conversions of a value only as warnings or notes. */
 const lossWarnings = new Set(['1264', '1265', '1292', '1366'])
 const accessErrors = new Set([1044, 1049, 1142, 1143])
 const [NO_SUCH_TABLE, SUBQUERY_ROWS, CONCURRENT_DDL] = [1146, 1242, 1684]
 const DESCRIBE_ATTEMPTS = 50
 const STATEMENT_BYTES = 1 << 20
-/** With many more conditions, the optimizer can give up on the index. */
+/** With many more conditions in a DELETE, the optimizer may fall back to a table scan. */
 const DELETE_ROWS_MAX = 250
 
 const SESSION = `SET NAMES utf8mb4, time_zone = '+00:00', autocommit = 1, wait_timeout = 120, sql_notes = 1, sql_mode =
@@ -52,12 +52,12 @@ export class MysqlDatabase implements Database {
 
   static async open(connection: MysqlConnection): Promise<MysqlDatabase> {
     await connection.query(SESSION)
-    // The default collations would regard keys as equal that differ in case, accents or trailing spaces.
+    // The default collations would treat keys that differ only in case, accents or trailing spaces as equal.
     const { rows } = await connection.query(`SELECT @@max_allowed_packet, @@log_bin AND @@binlog_format = 'STATEMENT',
       (SELECT max(collation_name) FROM information_schema.collations
        WHERE collation_name IN ('utf8mb4_nopad_bin', 'utf8mb4_0900_bin'))`)
     const [packetBytesMax, hasStatementLog, collation] = rows[0]!
-    // The gap locks of the default level would cause deadlocks between tasks.
+    // The gap locks of the default isolation level would cause deadlocks between tasks.
     if (hasStatementLog === '0') await connection.query('SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED')
     return new MysqlDatabase(connection, Number(packetBytesMax), collation ?? 'utf8mb4_bin')
   }
@@ -71,7 +71,8 @@ export class MysqlDatabase implements Database {
     const kind = column?.kind
     if (kind === 'bytes') return `X'${cell}'`
     if (kind === 'bits') return `b'${cell}'`
-    // MySQL can compare a number with a string as doubles, which confuses large keys.
+    // Numbers are not quoted, because MySQL may compare a number and a string as doubles, and then different large keys
+    // would be equal.
     if ((kind === 'integer' || kind === 'decimal') && /^-?\d+(?:\.\d+)?$/.test(cell)) return cell
     return `'${/['\\]/.test(cell) ? cell.replaceAll(/['\\]/g, '$&$&') : cell}'`
   }
@@ -148,7 +149,7 @@ export class MysqlDatabase implements Database {
 
   async replaceSession(name: string): Promise<void> {
     const owner = (await this.query(`SELECT is_used_lock(${this.literal(name)})`)).rows[0]![0]
-    // KILL fails if the session has just ended, or belongs to another user. The epoch fences it in any case.
+    // KILL fails if the session has just ended or belongs to another user. The epoch still fences that session.
     const killed = owner === null ? undefined : await this.query(`KILL ${Number(owner)}`).catch(() => {})
     await this.query(`SELECT get_lock(${this.literal(name)}, ${killed === undefined ? 0 : 5})`)
   }
@@ -202,7 +203,7 @@ export class MysqlDatabase implements Database {
     return this.#connection.close()
   }
 
-  /** SHOW does not wait for another task that is creating or altering the table. */
+  /** Retries, because SHOW fails instead of waiting while another task is creating or altering the table. */
   async #show(sql: string): ReturnType<Database['query']> {
     for (let attempt = 1; ; attempt++) {
       try {
@@ -235,7 +236,7 @@ export class MysqlDatabase implements Database {
   async #insert({ table, columns, rows }: RowSet, tail: string): Promise<void> {
     const names = columns.map((column) => this.quote(table.columns[column]!.name))
     const head = `INSERT INTO ${this.#nameOf(table)} (${names.join(', ')}) VALUES `
-    // A character takes up to three bytes.
+    // A UTF-16 code unit takes up to three bytes in UTF-8.
     const lengthMax = Math.min(STATEMENT_BYTES, this.#packetBytesMax) / 3 - head.length - tail.length
     let values = ''
     for (const row of rows) {
@@ -250,7 +251,7 @@ export class MysqlDatabase implements Database {
   }
 
   async #write(sql: string): Promise<number> {
-    // The server would close the connection, which would look like its own fault.
+    // The server would close the connection on an oversized packet, which would look like an outage, not a bad record.
     if (3 * sql.length >= this.#packetBytesMax && Buffer.byteLength(sql) + 1 >= this.#packetBytesMax) {
       throw new RecordError(`The row is larger than the server's max_allowed_packet of ${this.#packetBytesMax} bytes.`)
     }

@@ -30,8 +30,8 @@ interface Claim {
 }
 
 /**
- * Keeps the next offset of each partition in the target database. A task raises the epoch of its partitions when it
- * starts, and commits only while the epoch is unchanged. A topic that was created again has a new id, and so new rows.
+ * Stores the next offset of each partition in the target database. A task increments the epoch of its partitions when
+ * it starts, and can commit only while that epoch is unchanged. A recreated topic has a new id, so it gets new rows.
  */
 export class StoredOffsets {
   readonly #database: Database
@@ -82,13 +82,15 @@ export class StoredOffsets {
       const [, , epoch, offset, storedId] = stored.get(`${topicId} ${partition}`)!
       this.#claims.set(`${topic} ${partition}`, { topicId, epoch: epoch! })
       const ofGroup = inGroup.get(`${topic} ${partition}`)
-      // A missing offset has either expired or been reset, and a reset changes the connector's id.
+      // If the group has no offset, it has either expired or been reset. A reset also changes the connector's id.
       const isCurrent = ofGroup === undefined ? storedId === id : ofGroup.isExternal !== true
       return offset === null || !isCurrent ? [] : [{ topic, partition, offset: Number(offset) }]
     })
   }
 
-  /** Must be the first statement of a transaction, whose row locks then keep a successor waiting until it ends. */
+  /**
+   * Must be the first statement of a transaction. Its row locks block a new task's `claim` until the transaction ends.
+   */
   async advance(ends: readonly KafkaOffset[]): Promise<void> {
     if (ends.length === 0) return
     const database = this.#database

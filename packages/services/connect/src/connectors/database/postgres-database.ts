@@ -44,7 +44,10 @@ const SESSION = `SET TIME ZONE 'UTC'; SET DateStyle = 'ISO, YMD'; SET standard_c
   SET default_transaction_isolation = 'read committed'; SET lock_timeout = '60s';
   SET idle_in_transaction_session_timeout = '120s'`
 
-/** Resolves domains. An explicit cast to a domain, or to a type with a length, would cut off text without an error. */
+/**
+ * Resolves domains to their base types, because an explicit cast to a domain, or to a type with a length, would
+ * silently truncate text.
+ */
 const COLUMNS = `WITH RECURSIVE c AS (
     SELECT attnum, attname, attgenerated, atttypid AS type, atttypmod AS typmod FROM pg_attribute
     WHERE attrelid = to_regclass($1) AND attnum > 0 AND NOT attisdropped
@@ -57,9 +60,15 @@ const UNIQUE_KEYS = `SELECT (SELECT json_agg(attname) FROM pg_attribute
     WHERE attrelid = indrelid AND attnum = ANY ((indkey::int2[])[0:indnkeyatts - 1]))
   FROM pg_index WHERE indrelid = to_regclass($1) AND indisunique AND indisvalid AND indpred IS NULL AND indexprs IS NULL`
 
-/** Class 22 is for data and 23 for constraints. 21000 is a key that occurs twice, and 44000 a view's check option. */
+/**
+ * The SQLSTATEs that a bad row causes: class 22 (data), class 23 (constraints), 21000 (the same key twice in one
+ * statement) and 44000 (a view's check option).
+ */
 const ROW_CODES = /^(?:22|23|21000|44000)/
-/** Code 54000 also means that transaction ids have run out, so only these sources of it are about a row's size. */
+/**
+ * SQLSTATE 54000 means that a row is too large only if one of these server routines raised it. The same code is also
+ * used when transaction ids have run out.
+ */
 const SIZE_CHECKS = /^(?:index_form_tuple|_bt_check_third_page|RelationGetBufferForTuple)/
 
 function classified(error: PostgresError, set?: RowSet): never {
@@ -70,7 +79,7 @@ function classified(error: PostgresError, set?: RowSet): never {
   throw new RecordError(set && code.startsWith('22') ? withPlace(text, code, set) : text, { cause: error })
 }
 
-/** An error about data names no column, but it often quotes the value. */
+/** Postgres does not name the column in a data error, but often quotes the value, which identifies the column. */
 function withPlace(text: string, code: string, { table, columns, rows }: RowSet): string {
   const quoted = columns.filter((column) => text.includes(`"${rows[0]![column]}"`))
   const names = quoted.map((column) => table.columns[column]!.name).join(' or ')

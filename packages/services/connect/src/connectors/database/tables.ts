@@ -92,7 +92,7 @@ export class Tables {
       const key = mapping.key.map((column) => table.columns[column]!.name)
       const isKey = (names: readonly string[]): boolean =>
         names.length === key.length && names.every((name) => key.includes(name))
-      // Without such an index, MySQL would insert a second row.
+      // Without a unique index on the key, MySQL would insert a second row instead of updating the existing one.
       if (this.#settings.insertMode === 'upsert' && !table.uniqueKeys.some(isKey)) {
         throw new Error(`Upserts need a primary key or unique index on ${tableText(table.name)} (${key.join(', ')}).`)
       }
@@ -141,7 +141,9 @@ export class Tables {
     return this.#define(id, name, after, changes)
   }
 
-  /** The source sends no events for the existing rows, which get the default of an added column. */
+  /**
+   * Returns the DEFAULT clause for an added column. Existing rows need it, because the source sends no events for them.
+   */
   #defaultOf({ schema, type }: NewColumn): string {
     if (schema?.default === undefined || schema.default === null) return ''
     const column = this.#database.columnOfType(type)

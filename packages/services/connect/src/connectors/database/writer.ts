@@ -18,7 +18,7 @@ import { Tables } from './tables.ts'
 /** An idle task checks its connection this often, so that its status shows a database that is down. */
 const PING_INTERVAL_MS = 5000
 
-/** Counts the records that did not have their full effect since the task started. */
+/** Counts the records that were skipped or only partly applied since the task started. */
 interface Counts {
   skippedDeletes: number
   unmatchedUpdates: number

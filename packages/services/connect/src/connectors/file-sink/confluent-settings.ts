@@ -86,7 +86,10 @@ export function confluentSettings(config: Config): SinkSettings {
   }
 }
 
-/** Configs for the original often have such keys left over, and the original ignores them. */
+/**
+ * Keys that apply only to certain classes. With another class they cause just a warning, because Confluent's connector
+ * ignores them and existing configs often contain them.
+ */
 const keysOfClasses: readonly (readonly [selector: string, classes: readonly string[], keys: readonly string[]])[] = [
   ['format.class', ['AvroFormat'], ['avro.codec']],
   ['format.class', ['ParquetFormat'], ['parquet.codec']],

@@ -18,7 +18,7 @@ export interface FileSet {
   readonly sizeBytes: number
   readonly formatSettings: FormatSettings
   readonly format: FileFormat
-  /** Set if a predecessor has already fixed the files. */
+  /** Set if a previous task has already committed a plan for these files. */
   readonly plan?: Plan
 }
 
@@ -88,7 +88,7 @@ export class GrowingSet implements FileSet {
   }
 }
 
-/** Collects the records of a predecessor's plan again, for the files that the predecessor did not write. */
+/** Rebuilds the files that a previous task planned but did not write, from records that are consumed again. */
 export class PlannedSet implements FileSet {
   readonly first: number
   readonly plan: Plan
@@ -110,7 +110,7 @@ export class PlannedSet implements FileSet {
     this.#fileOf = fileFinder(plan)
   }
 
-  /** Returns undefined if the record's file has been written. */
+  /** Returns undefined if the record's file has already been written. */
   add({ record, row }: PreparedRecord): OpenFile | undefined {
     const planned = this.#fileOf(record.origin.offset)
     if (!this.#missing.has(planned)) return undefined

@@ -16,7 +16,7 @@ import { parseProgress } from './progress.ts'
 import { missingFiles, publish } from './publish.ts'
 import type { SinkSettings } from './settings.ts'
 
-/** Bounds the memory for plans, and the work that a failure makes the successor repeat. */
+/** Limits the memory used by plans, and the work that the next task has to repeat after a failure. */
 const SETS_PER_COMMIT = 16
 /** Each open file takes about 2 KB of memory. */
 const OPEN_FILES_MAX = 10_000
@@ -28,7 +28,7 @@ export class FileWriter implements SinkWriter {
   readonly #parts: FileSetParts
   readonly #openTarget: () => Promise<Target>
   readonly #partitions = new Map<string, PartitionFiles>()
-  /** Connected only during a call, because servers close a connection that is idle between two files. */
+  /** Connected only while files are checked or written, because servers close connections that stay idle. */
   #target: Target | undefined
   readonly #figures = { filesWritten: 0, lastFile: null as string | null, tombstonesIgnored: 0 }
 
@@ -130,7 +130,7 @@ export class FileWriter implements SinkWriter {
     }
   }
 
-  /** Returns the partitions whose files it has written. */
+  /** Writes the closed file sets, and returns the partitions for which a set was written. */
   async #publishClosed(): Promise<PartitionFiles[]> {
     const waiting = [...this.#partitions.values()].filter(({ closed }) => closed.length > 0)
     const published = new Set<PartitionFiles>()

@@ -51,7 +51,7 @@ export class Layout {
     return this.#last.directory
   }
 
-  /** Uses the topic that was read, because a transform may give the same name to several topics. */
+  /** Uses the record's original topic, because a transform may route several topics to the same name. */
   fileNameOf({ topic, partition, offset }: KafkaOffset): string {
     const { delimiter, offsetDigits, extension } = this.#settings.naming
     return [topic, partition, String(offset).padStart(offsetDigits, '0')].join(delimiter) + extension
@@ -73,7 +73,7 @@ export class Layout {
   }
 }
 
-/** Escapes, as Hive does, whatever would make the text more or less than one name in a path. */
+/** Percent-encodes, as Hive does, any character that would keep the text from being exactly one path segment. */
 function safeName(text: string): string {
   // The round trip replaces unpaired surrogates, which a URL cannot contain.
   const name = Buffer.from(text)
@@ -106,10 +106,10 @@ function fieldsPath(record: SinkRecord, fields: readonly string[]): string {
   throw new RecordError(`The fields in partition.field.name give a path of more than ${FIELDS_BYTES_MAX} bytes.`)
 }
 
-/** Text without a zone is read as UTC, so that the result does not depend on the broker. */
-/** A number with ten digits counts seconds. As milliseconds, it would be in the first months of 1970. */
+/** Returns NaN for a ten-digit number, which is probably in seconds. As milliseconds, it would be in early 1970. */
 const unlessSeconds = (ms: number): number => (ms >= 1e9 && ms < 1e10 ? NaN : ms)
 
+/** Text without a zone is read as UTC, so that the result does not depend on the broker. */
 function millisOf(field: TypedValue | undefined): number {
   const value = field?.value
   if (value instanceof JsonNumber) return unlessSeconds(value.value)

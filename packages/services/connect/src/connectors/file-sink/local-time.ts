@@ -32,7 +32,10 @@ const parts: Readonly<Record<string, (date: Date) => number>> = {
   s: (date) => date.getUTCSeconds()
 }
 
-/** Compiles the numeric part of Joda-Time's pattern syntax for local times. Throws a RangeError for other letters. */
+/**
+ * Compiles a Joda-Time pattern into a formatter for local times. Throws a RangeError for a pattern letter other than
+ * the numeric fields above.
+ */
 export function timePattern(pattern: string): (localMs: number) => string {
   const tokens = [...pattern.matchAll(/'((?:[^']|'')*)'|([A-Za-z])\2*|[^]/g)].map(([token, quoted, letter]) => {
     if (quoted !== undefined) return () => (quoted === '' ? "'" : quoted.replaceAll("''", "'"))

@@ -46,7 +46,7 @@ export class OpenFile {
     return size
   }
 
-  /** Releases the added rows, which may keep the buffers of a whole fetch alive. */
+  /** Serializes the added rows to the spool and releases them, because they may keep a whole fetch's buffers alive. */
   spool(): void {
     if (this.#chunk !== undefined) this.#spooled.append(this.#chunk)
     this.#chunk = undefined

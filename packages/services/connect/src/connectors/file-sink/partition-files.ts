@@ -28,7 +28,7 @@ export class PartitionFiles {
     return (this.closed[0]?.set ?? this.open)?.first ?? this.#next
   }
 
-  /** Changes nothing, and throws a RecordError if the record cannot be written. */
+  /** Validates and converts a record without side effects. Throws a RecordError if the record cannot be written. */
   prepare(record: SinkRecord, nowMs: number): PreparedRecord {
     if (this.open instanceof PlannedSet && record.origin.offset < this.open.plan.end) {
       // The plan has already chosen the file.
@@ -39,7 +39,7 @@ export class PartitionFiles {
     return { record, row: format.prepare(rowOf(record)), timeMs, directory: layout.directoryOf(record, timeMs) }
   }
 
-  /** Returns the file that took the record. */
+  /** Returns the file to which the record was added, or undefined if a previous task has already written its file. */
   add(prepared: PreparedRecord, nowMs: number): OpenFile | undefined {
     const { offset } = prepared.record.origin
     this.advance(offset)
@@ -53,7 +53,10 @@ export class PartitionFiles {
     return file
   }
 
-  /** Notes that no record before `offset` will follow. The last offsets of a plan may have no records. */
+  /**
+   * Called when all records before `offset` have been added. This can complete a plan whose last offsets have no
+   * records.
+   */
   advance(offset: number): void {
     this.#next = Math.max(this.#next, offset)
     if (this.open instanceof PlannedSet && this.#next >= this.open.plan.end) this.#closeAt(this.open.plan.end)

@@ -15,8 +15,8 @@ export interface Target {
   sizeOf(path: string): Promise<number | undefined>
   read(path: string, sizeBytes: number): AsyncIterable<Uint8Array>
   /**
-   * Makes the whole file appear at once. Returns false, and changes nothing, if the file already exists. `tag` becomes
-   * part of the temporary name, if the target needs one.
+   * Creates the file atomically. Returns false, and changes nothing, if the file already exists. `tag` becomes part of
+   * the temporary name, if the target needs one.
    */
   create(path: string, file: EncodedFile, tag: string): Promise<boolean>
   /** Removes what an interrupted `create` has left behind. */

@@ -3,15 +3,17 @@ import type { FormatSettings } from '../../formats/write/index.ts'
 
 export interface PlannedFile {
   readonly path: string
-  /** A file has the records from each of these offsets up to the next offset that starts a run in any file. */
+  /**
+   * The first offset of each run of records in this file. A run ends where the next run starts, in any of the files.
+   */
   readonly starts: readonly number[]
   /** One checksum for each version of the file that a task may have written. Compaction can make versions differ. */
   readonly checksums: readonly string[]
 }
 
 /**
- * Fixes which offsets go to which file, before any of the files is written. It lists the offsets themselves, so a
- * successor gets the same result with another clock, time zone or transform.
+ * Assigns offsets to files, and is committed before any of the files is written. It lists the offsets explicitly, so a
+ * later task builds the same files even if the clock, the time zone or a transform has changed.
  */
 export interface Plan {
   /** The offset after the planned records. */
@@ -24,7 +26,10 @@ export interface Plan {
 
 /** A partition's entry in the connector's state. */
 export interface Progress {
-  /** The entry is obsolete once the offsets have been altered or the topic has been created again. */
+  /**
+   * The connector's id and the topic's id. They change if the offsets are altered or the topic is recreated, and the
+   * entry is then ignored.
+   */
   readonly owner: string
   /** All records before this offset have been written. */
   readonly next: number

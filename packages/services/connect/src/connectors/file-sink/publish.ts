@@ -18,14 +18,14 @@ interface Upload {
   readonly encoded: EncodedFile
 }
 
-/** Encoding takes much memory and is limited by the CPU, so the tasks of a process take turns. */
+/** Encoding is CPU-bound and needs a lot of memory, so all tasks of a process encode one file at a time. */
 const encoding = new Semaphore(1)
 
 const checksumOf = (file: Pick<EncodedFile, 'sizeBytes' | 'crc32c'>): string => `${file.sizeBytes}:${file.crc32c}`
 
 /**
- * Writes the files of sets from different partitions, and returns their paths. A file is written only after its plan
- * has been committed, so every task that ever writes a name puts the same offsets into it.
+ * Writes file sets, at most one per partition, and returns the paths of their files. A file is written only after its
+ * plan has been committed, so every task that writes a given file name puts the same offsets into that file.
  */
 export async function publish(
   closed: readonly ClosedSet[],
@@ -38,11 +38,12 @@ export async function publish(
   for (const { key, owner, set, end } of closed) {
     plans.set(key, printProgress({ owner, next: set.first, plan: { ...(await encode(set, uploads)), end, tag } }))
   }
-  // Connecting first keeps a plan from being fixed, with the current config, for a target that is down.
+  // Connect before committing the plans. A committed plan cannot be changed, so config changes that are made while the
+  // target is down would not apply to it.
   const target = await connect()
   await state.put(plans)
   await eachAtOnce(target, uploads, async ({ file, encoded }) => {
-    // Looking first also protects other people's files in a store that ignores If-None-Match.
+    // Checking for the file first also prevents overwriting unrelated files in a store that ignores If-None-Match.
     if ((await isWritten(target, file)) || (await target.create(file.path, encoded, tag))) return
     if (!(await isWritten(target, file))) throw new Error(`The file ${file.path} was removed while it was written.`)
   })
@@ -57,7 +58,7 @@ async function encode(set: FileSet, uploads: Upload[]): Promise<Pick<Plan, 'form
     const { encoded, starts } = await encoding
       .run(() => open.encode(set.format))
       .catch((cause: unknown) => {
-        // This must not be a RecordError, because the runtime would then pass the batch's records again.
+        // This must not be a RecordError, because the runtime would then pass the same records to the writer again.
         throw new Error(`Cannot encode ${open.path} in the spool on the broker's disk: ${asError(cause).message}`, {
           cause
         })
@@ -70,7 +71,7 @@ async function encode(set: FileSet, uploads: Upload[]): Promise<Pick<Plan, 'form
   return { format: set.formatSettings, files: [...files.values()] }
 }
 
-/** Cleans up after the task that committed the plan, and returns the files that it did not write. */
+/** Removes the temporary files of the task that committed the plan, and returns the files that it did not write. */
 export async function missingFiles(target: Target, plan: Plan): Promise<Set<PlannedFile>> {
   const missing = new Set<PlannedFile>()
   await eachAtOnce(target, plan.files, async (file) => {
@@ -80,7 +81,7 @@ export async function missingFiles(target: Target, plan: Plan): Promise<Set<Plan
   return missing
 }
 
-/** Throws if a file has the name but not the content, because skipping it would lose records. */
+/** Throws if the file exists with different content, because treating it as written would lose records. */
 async function isWritten(target: Target, { path, checksums }: PlannedFile): Promise<boolean> {
   const sizeBytes = await target.sizeOf(path)
   if (sizeBytes === undefined) return false
@@ -94,7 +95,7 @@ async function isWritten(target: Target, { path, checksums }: PlannedFile): Prom
   )
 }
 
-/** Starts nothing after a failure, and waits for the calls in progress before it throws. */
+/** Runs `work` concurrently. After a failure, it starts no more calls, waits for the running ones, and then throws. */
 async function eachAtOnce<Item>(
   target: Target,
   items: readonly Item[],

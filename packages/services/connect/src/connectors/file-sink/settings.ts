@@ -7,7 +7,7 @@ export type Partitioner =
   /** `pattern` is in the syntax of Joda-Time. Times are rounded down to a multiple of `durationMs` first. */
   | { readonly by: 'time'; readonly pattern: string; readonly durationMs: number }
 
-/** What the keys of all three connectors are translated to. */
+/** The common settings into which the config keys of all three connectors are translated. */
 export interface SinkSettings {
   readonly format: FormatSettings
   readonly partitioner: Partitioner
@@ -23,9 +23,9 @@ export interface SinkSettings {
     readonly fileBytes: number
     readonly records: number
     readonly ageMs: number
-    /** The distance from the time of the first record. */
+    /** The maximum time between the first record of a file set and a later record. */
     readonly spanMs: number
-    /** An interval on the clock, counted from midnight. */
+    /** Files are closed at multiples of this wall-clock interval, counted from midnight. */
     readonly scheduleMs: number
     /** The size of all open files of a task. */
     readonly spoolBytes: number

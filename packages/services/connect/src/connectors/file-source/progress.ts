@@ -2,10 +2,16 @@ import type { Position } from '../../formats/read/reader.ts'
 import type { SourceOffset } from '../../kit/index.ts'
 import type { FileVersion } from '../../transports/index.ts'
 
-/** How far one version of a file has been read. A `failed` file has a dead letter, and waits until it changes. */
+/**
+ * How far one version of a file has been read. A `failed` file was reported as a bad record, and is skipped until it
+ * changes.
+ */
 export interface Progress extends FileVersion, Position {
   readonly state: 'reading' | 'done' | 'failed'
-  /** The CRC-32 of a finished binary file that stays in the directory. It shows whether a new time means new content. */
+  /**
+   * The CRC-32 of a finished binary file that stays in the directory. If the modification time changes, this shows
+   * whether the content has changed too.
+   */
   readonly fileChecksum?: number
 }
 

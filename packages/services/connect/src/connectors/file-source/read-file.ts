@@ -28,7 +28,7 @@ export const wholeFile = (name: string): RejectedRecord => ({
   headers: headersOf(name)
 })
 
-/** Yields the records of a file. If the file changes, it ends early, and the caller waits until the file is stable. */
+/** Yields the records of a file. Returns early if the file changes, and the caller then waits until it is stable. */
 export async function* readFile(
   { context, transport, reader }: Reading,
   entry: FileEntry,

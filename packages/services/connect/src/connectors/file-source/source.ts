@@ -9,7 +9,7 @@ export const fileSource: Source = {
   async *read(context, offsets) {
     const reader = await openReader(context.config)
     const transport = await openTransport(context)
-    // Closing the connections ends an operation that waits for a silent server.
+    // Closing the connections interrupts an operation that is waiting for an unresponsive server.
     const close = (): void => transport.close()
     context.stopping.addEventListener('abort', close)
     try {

@@ -7,7 +7,10 @@ import { isSameVersion } from './progress.ts'
 /** The file is no longer the version that was listed. What was read since the last check must be discarded. */
 export class FileChanged extends Error {}
 
-/** The start of a file is read twice, for its header and for its rows. A small file needs only one transfer. */
+/**
+ * The start of a file is read twice, for the header and for the rows, so this many bytes are cached. A smaller file is
+ * transferred only once.
+ */
 const HEAD_BYTES = 128 << 10
 
 /** One version of a file. */
@@ -41,7 +44,7 @@ export class StableFile implements InputFile {
     return checksum
   }
 
-  /** Whether this text file starts with the whole lines that an earlier version had before `position`. */
+  /** Returns whether this text file still starts with the complete lines that were read from an earlier version. */
   async continues({ byte, checksum }: Position): Promise<boolean> {
     if (checksum === undefined || byte > this.size) return false
     const actual = await this.checksum(byte)

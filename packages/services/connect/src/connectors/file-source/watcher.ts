@@ -7,7 +7,10 @@ import { StableFile } from './stable-file.ts'
 
 /** The names under which editors, browsers and transfer programs write a file before they rename it. */
 const unfinishedName = /^\.|^~\$|\.(?:tmp|part|filepart|partial|crdownload)$/i
-/** A share that is briefly unmounted lists no files. Forgetting them at once would read them all again. */
+/**
+ * The offset of a missing file is kept this long. A network share that is briefly unmounted lists no files, and without
+ * their offsets, all files would be read again when it returns.
+ */
 const FORGET_AFTER_MS = 600_000
 const FILES_PER_COMMIT = 200
 const NAMES_SHOWN = 5
@@ -17,7 +20,7 @@ export class Watcher {
   readonly #reading: Reading
   readonly #afterRead: string
   readonly #matches: Pattern
-  /** The positions that were yielded. They are all committed whenever files are removed. */
+  /** The latest yielded position of each file. Files are removed only after all of these have been committed. */
   readonly #progress: Map<string, Progress>
   #listed = new Map<string, FileEntry>()
   #missingSinceMs = new Map<string, number>()
@@ -112,7 +115,10 @@ export class Watcher {
     if (offsets.length > 0) yield { records: [], offsets }
   }
 
-  /** The position in a text file has a checksum already. If this read fails, the next listing tries again. */
+  /**
+   * Stores the checksum of a finished binary file that stays in the directory. Text files already have a checksum in
+   * their position. If the read fails, it is retried after the next listing.
+   */
   async #noteContent(entry: FileEntry): Promise<SourceOffset[]> {
     const progress = this.#progress.get(entry.name)!
     if (progress.line === 0 || (progress.checksum ?? progress.fileChecksum) !== undefined) return []
@@ -126,7 +132,7 @@ export class Watcher {
     }
   }
 
-  /** An earlier file with the same name is never replaced. */
+  /** Moves a file to `move.directory`. If its name is taken there, a timestamp is added to the name. */
   async #move({ name }: FileEntry): Promise<void> {
     const { context, transport } = this.#reading
     const directory = context.config.string('move.directory')

@@ -10,7 +10,7 @@ import { publicationNameOf, slotNameOf } from './settings.ts'
 import { createSlot, dropSlot, freeSlot, lossOf, readSlot, type Slot } from './slot.ts'
 import { readSnapshot } from './snapshot.ts'
 
-/** While the chosen tables are quiet, the position is committed this often so that the slot can advance. */
+/** While the captured tables have no changes, the position is committed this often so that the slot can advance. */
 const QUIET_COMMIT_INTERVAL_MS = 2000
 const TABLE_CHECK_INTERVAL_MS = 10_000
 const NAME_LENGTH_MAX = 63
@@ -31,7 +31,10 @@ export class Capture {
     this.#name = `gregor ${context.id} ${context.name}`.replaceAll(/[^ -~]/g, '?').slice(0, NAME_LENGTH_MAX)
   }
 
-  /** Returns the position when new tables must be published, or undefined if there is nothing more to read. */
+  /**
+   * Returns the current position when it finds new tables to publish, so that the caller can start another pass.
+   * Returns undefined if there is nothing more to read.
+   */
   async *run(saved: Position | undefined): AsyncGenerator<SourceBatch, Position | undefined> {
     const ended = new AbortController()
     try {
@@ -89,10 +92,11 @@ export class Capture {
     }
     const tables = new Set([...(saved.snapshot?.tables ?? []), ...plan.additions.map(({ oid }) => oid)])
     const position = { ...saved, snapshot: { ...saved.snapshot, tables: [...tables] } }
-    // Once the tables are published, only this offset shows that their rows have yet to be read.
+    // Commit first. Once the tables are in the publication, only this offset records that they still need a snapshot.
     yield* this.#commit(position)
     await publish(database, config, plan)
-    // Creating a slot waits for open transactions, whose earlier writes to these tables were not published.
+    // Transactions that are still open may have written to these tables before they were published. Creating a
+    // temporary slot waits for those transactions, so that the snapshot includes their writes.
     await this.#importSnapshot(database, true)
     return position
   }
@@ -138,7 +142,7 @@ export class Capture {
   async *#stream(database: Session, monitor: Monitor, start: Position): AsyncGenerator<SourceBatch, Position> {
     const { config, clock, report } = this.#context
     const stream = await (await this.#open(true)).replicate(start.lsn)
-    // The slot could have been replaced during the snapshot. From here on, this connection holds it.
+    // The slot may have been recreated during the snapshot. That cannot happen now that this connection is using it.
     const loss = lossOf(config, await readSlot(database, config), start)
     if (loss) throw new DataLossError(loss)
     report({ phase: 'streaming', snapshotTablesLeft: null, skippedTables: this.#skippedTables })
@@ -154,7 +158,7 @@ export class Capture {
       const isUrgent = messages.some((message) => message.tag === 'keepalive' && message.wantsReply)
       const isDue = position.lsn > yieldedLsn && (isUrgent || nowMs - yieldedMs >= QUIET_COMMIT_INTERVAL_MS)
       if (records.length > 0 || isDue) {
-        // The slot never passes the committed offset, so a slot that is ahead of it proves a loss.
+        // An LSN is confirmed only after its offset is committed, so a slot ahead of the offset means lost changes.
         yield { records, offsets: offsetsOf(config, position), onCommitted: () => stream.confirm(position.lsn) }
         yieldedLsn = position.lsn
         yieldedMs = nowMs

@@ -69,7 +69,10 @@ const attributesOf = (database: Database, oid: number): Promise<Attribute[]> =>
     oid
   )
 
-/** Returns the primary key, or else a unique index. A delete has only the replica identity, so the key must be in it. */
+/**
+ * Returns the columns of the primary key, or else of a unique index. A delete contains only the columns of the replica
+ * identity, so the key must be a subset of them.
+ */
 async function keyOf(database: Database, oid: number): Promise<string[]> {
   const indexes = await select<{ columns: string[]; isIdentity: boolean }>(
     database,
@@ -110,7 +113,10 @@ export class Catalog {
     return { schema: table.schema, name: table.name, columns: await this.#columns(kept), key, generated }
   }
 
-  /** The message has the columns at the time of a change. The catalog adds what it still knows about them. */
+  /**
+   * The Relation message lists the columns as they were at the time of the change. Nullability, defaults and the key
+   * come from the current catalog, as far as it still has these columns.
+   */
   async describeRelation({ oid, schema, name, columns, hasFullIdentity }: Relation): Promise<TableShape> {
     const current = new Map((await attributesOf(this.#database, oid)).map((column) => [column.name, column]))
     const attributes = columns.map((column) => {
@@ -140,7 +146,7 @@ export class Catalog {
 
   async #type(oid: number, modifier: number): Promise<PostgresType> {
     const row = this.#types.get(oid) ?? (await this.#readType(oid))
-    // The type has been dropped since the change was made. The text of its values is all that remains.
+    // The type has been dropped since the change was made, so its values are treated as text.
     if (!row) return { name: 'text', modifier }
     if (!row.labels) this.#types.set(oid, row)
     if (row.base !== 0) return this.#type(row.base, row.modifier)

@@ -15,11 +15,13 @@ export class ChangeReader {
   readonly #catalog: Catalog
   readonly #monitor: Monitor
   readonly #skippedOperations: readonly string[]
-  /** Holds only the chosen tables. */
+  /** The formats of the captured tables, by OID. */
   readonly #formats = new Map<number, TableFormat>()
   #lsn: number
   #commitLsn: number
-  /** The last change written of an unfinished transaction. PostgreSQL sends that transaction again from its start. */
+  /**
+   * The last written change of an unfinished transaction. After a restart, PostgreSQL resends the whole transaction.
+   */
   #written: PartialTransaction | undefined
   #previous: PartialTransaction | undefined
   #transaction: Provenance | undefined
@@ -58,7 +60,7 @@ export class ChangeReader {
           this.#transaction = undefined
           break
         case 'keepalive':
-          // Every transaction that committed before this LSN has arrived, unless one is arriving now.
+          // Between transactions, a keepalive means that every transaction that committed before its LSN has arrived.
           if (!this.#transaction) this.#lsn = Math.max(this.#lsn, message.lsn)
           break
         default:

@@ -26,7 +26,7 @@ const filterKeys = Object.entries(filterLevels).flatMap(([level, form]) => [
   })
 ])
 
-/** Returns the keys with Debezium's defaults, or with those of the short name. */
+/** Returns the config keys with the defaults of Debezium's connector, or with those of `postgres-source`. */
 export function postgresKeys(isDebezium: boolean): ConfigKey[] {
   const named = (name: string): KeyOptions => (isDebezium ? { default: name } : {})
   const derived = isDebezium ? '' : ' Defaults to `gregor_` and the topic prefix.'

@@ -6,7 +6,7 @@ import { TableFormat, type TableShape } from './table-format.ts'
 
 const REPORT_INTERVAL_MS = 5000
 
-/** Reports the slot's size, and everything that the connector leaves out. */
+/** Reports how much WAL the slot retains, and which columns and rows the connector skips. */
 export class Monitor {
   readonly #context: TaskContext
   readonly #database: Database
@@ -17,7 +17,10 @@ export class Monitor {
     this.#database = database
   }
 
-  /** Runs beside the reads until `until` aborts, because the slot grows most while the connector cannot write. */
+  /**
+   * Polls the slot until `until` aborts. This runs independently of the reads, because the slot retains the most WAL
+   * while the connector is blocked on writing.
+   */
   async watchSlot(until: AbortSignal): Promise<void> {
     while (!until.aborted) {
       const slot = await readSlot(this.#database, this.#context.config).catch(() => undefined)
@@ -33,7 +36,7 @@ export class Monitor {
     return format
   }
 
-  /** Passes a row that cannot be converted to the dead letters, or stops the task. */
+  /** Handles a row that cannot be converted as a bad record, according to `errors.tolerance`. */
   reject(place: string, row: unknown, error: unknown): Promise<void> {
     if (!(error instanceof RecordError)) throw error
     return this.#context.reject({ place, bytes: Buffer.from(JSON.stringify(row)) }, error)

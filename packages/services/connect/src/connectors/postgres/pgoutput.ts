@@ -157,8 +157,8 @@ const relation = (reader: Reader): Relation => ({
 })
 
 /**
- * Confirms everything before `lsn`. The end of one commit can be the start of the next, so confirming even one byte
- * more would lose that transaction.
+ * Encodes a status update that confirms the WAL before `lsn`. One commit record can end exactly where the next one
+ * starts, so confirming even one more byte could lose the next transaction.
  */
 export function statusUpdate(lsn: number, wallMs: number, wantsReply: boolean): Buffer {
   const bytes = Buffer.alloc(34, 'r')

@@ -1,10 +1,10 @@
 import type { Config, OffsetFields, SourceOffset } from '../../kit/index.ts'
 
-/** The last change that was written of a transaction whose commit has not been reached. */
+/** The last written change of a transaction whose commit message has not been read yet. */
 export interface PartialTransaction {
   readonly txId: number
   readonly lsn: number
-  /** The number of changes written with this LSN. The rows of a COPY share one. */
+  /** The number of changes written with this LSN. Several rows of a COPY can have the same LSN. */
   readonly count: number
   readonly operation: string
 }
@@ -12,7 +12,7 @@ export interface PartialTransaction {
 export interface SnapshotProgress {
   /** The OIDs of the tables that remain. Undefined in Debezium's offsets, and then all tables are read. */
   readonly tables: readonly number[] | undefined
-  /** The last key that was written of the first of these tables, by column. */
+  /** The key of the last row written from the first of these tables, by column name. */
   readonly key?: Readonly<Record<string, string>> | undefined
 }
 

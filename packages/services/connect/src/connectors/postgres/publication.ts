@@ -19,11 +19,11 @@ export interface PublishedTable extends Table {
 export interface TablePlan {
   readonly publication: Publication | undefined
   readonly all: readonly Table[]
-  /** The chosen tables that are read, including `additions`. */
+  /** The tables that match the filters and can be read, including `additions`. */
   readonly tables: readonly PublishedTable[]
   readonly additions: readonly Table[]
   readonly removals: readonly Table[]
-  /** Describes each chosen table that cannot be read, with the remedy. */
+  /** For each matching table that cannot be read, a message with the reason and the fix. */
   readonly skipped: readonly string[]
   /** What prevents the connector from starting. */
   readonly problems: readonly Problem[]
@@ -64,7 +64,7 @@ async function publishedTables(database: Database, config: Config) {
 const lacksIdentity =
   'has no replica identity, so publishing it would make its updates fail: add a primary key or set REPLICA IDENTITY FULL'
 
-/** Compares the chosen tables with the publication. It changes nothing. */
+/** Compares the tables that match the filters with the publication. It changes nothing. */
 export async function planTables(database: Database, config: Config): Promise<TablePlan> {
   const all = await listTables(database)
   const publication = await readPublication(database, config)

@@ -39,7 +39,10 @@ export const holderText = ({ pid, holder }: Slot): string =>
 export const incompatibleSlot = (config: Config): string =>
   `The slot ${slotNameOf(config)} belongs to another database or does not use pgoutput. Choose another slot.name.`
 
-/** Returns the slot once it is unused. It disconnects a predecessor of this task, which may be frozen. */
+/**
+ * Waits until no connection uses the slot, and returns the slot. It terminates the connection of a previous instance of
+ * this task, which may be frozen.
+ */
 export async function freeSlot(
   database: Database,
   { config, pause }: Pick<TaskContext, 'config' | 'pause'>,
@@ -69,7 +72,7 @@ export async function createSlot(replication: Database, name: string, isTemporar
   return { lsn: parseLsn(row![1]!), snapshotName: row![2]! }
 }
 
-/** Describes the loss if the slot cannot deliver every change after the position. */
+/** Returns an error message if the slot cannot deliver every change after the position. */
 export function lossOf(config: Config, slot: Slot | undefined, { lsn, partial }: Position): string | undefined {
   const describe = (cause: string) =>
     `The replication slot ${slotNameOf(config)} ${cause}, so changes after LSN ${lsnText(lsn)} are lost. ` +

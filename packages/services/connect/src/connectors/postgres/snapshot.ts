@@ -66,7 +66,7 @@ async function* readChunks(
   const byOid = new Map(tables.map((table) => [table.oid, table]))
   const oids = position.snapshot?.tables ?? [...byOid.keys()]
   const remaining = oids.flatMap((oid) => byOid.get(oid) ?? [])
-  // A table that is truncated or rewritten after the snapshot began would appear empty. Reading takes a lock against that.
+  // Lock all tables now. A table that is truncated or rewritten after the snapshot began would appear empty.
   for (const table of remaining) await database.rows(`SELECT FROM ${sourceOf(table)} LIMIT 0`)
   const catalog = new Catalog(database)
   const hasColumn = filterOf(context.config, 'column')
@@ -104,7 +104,7 @@ async function* readChunks(
 /** Without ONLY, the rows of tables that inherit from this one would be read twice. */
 const sourceOf = (table: PublishedTable): string => `${table.isPartitioned ? '' : 'ONLY '}${quotedTable(table)}`
 
-/** Returns the columns by which an interrupted read can continue. */
+/** Returns the sort columns that allow an interrupted snapshot to resume, or none if the key is missing or nullable. */
 const orderOf = ({ key, columns }: TableShape): readonly string[] =>
   columns.some(({ name, isOptional }) => isOptional && key.includes(name)) ? [] : key
 

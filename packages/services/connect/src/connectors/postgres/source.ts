@@ -21,7 +21,7 @@ export const postgresSource: Source = {
       context.report({ phase: 'finished', snapshotTablesLeft: null })
       while (!context.stopping.aborted) await context.pause(IDLE_PAUSE_MS, context.stopping)
     } catch (error) {
-      // Stopping closes the connections, which fails the current statement.
+      // Stopping closes the connections, which makes the current statement fail.
       if (!context.stopping.aborted) throw error
     }
   }

@@ -71,7 +71,7 @@ const keys: readonly ConfigKey[] = [
   }
 ]
 
-/** The keys that other sinks have, with the reason why they do not apply. */
+/** Config keys of other sinks that this sink does not support, each with the explanation for the error message. */
 const unsupported: Readonly<Record<string, string>> = {
   'topics.regex': 'A share group reads a fixed list of topics. Set topics instead.',
   'consumer.override.auto.offset.reset': "Set share.auto.offset.reset for the connector's group instead.",
@@ -122,7 +122,7 @@ function check(config: Config): Problem[] {
   return Object.entries(messages).flatMap(([key, message]) => (message === undefined ? [] : [{ key, message }]))
 }
 
-/** A reference to a secret, or the mask of a stored one, is checked after it has been replaced. */
+/** A secret reference or a masked secret is validated later, once it has been replaced with the real value. */
 const isPlaceholder = (value: string): boolean => /\$\{\w+:|^\*+$/.test(value)
 
 const unlessMatched = (value: string | undefined, pattern: RegExp, message: string): string | undefined =>

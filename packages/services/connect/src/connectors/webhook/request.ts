@@ -2,7 +2,7 @@ import { createHmac } from 'node:crypto'
 import type { Config, KafkaOffset, SinkRecord } from '../../kit/index.ts'
 import { plainJson } from '../../values/index.ts'
 
-/** Many servers reject a request whose headers exceed 8 KiB, and would do so forever. */
+/** Many servers reject a request whose headers exceed 8 KiB, and would also reject every retry. */
 const KEY_HEADER_CHARACTERS_MAX = 2048
 
 export interface WebhookRequest {
@@ -14,7 +14,7 @@ export interface WebhookRequest {
 const webhookId = ({ topic, partition, offset }: KafkaOffset): string =>
   `${topic.replaceAll('.', '%2E')}-${partition}-${offset}`
 
-/** Returns the parts of a record's request that are the same forevery attempt. */
+/** Returns the parts of a record's request that are the same for every attempt. */
 export function requestOf(record: SinkRecord): WebhookRequest {
   const { type, bytes: body } = contentOf(record.valueSchema, record.value)
   const headers: Record<string, string> = {
@@ -40,7 +40,7 @@ const percentEncoded = (bytes: Uint8Array): string =>
     .toString('latin1')
     .replaceAll(/[^\w.~-]/g, (byte) => `%${byte.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`)
 
-/** Returns a function that adds the login, the time and the signature, which are new for each attempt. */
+/** Returns a function that adds the authorization header, the timestamp and the signature before each attempt. */
 export function signer(config: Config): (request: WebhookRequest, nowMs: number) => WebhookRequest {
   const secret = config.optional('webhook.secret')?.trim()
   const key = secret ? Buffer.from(secret.replace(/^whsec_/, ''), 'base64') : undefined

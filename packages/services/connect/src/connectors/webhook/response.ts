@@ -1,8 +1,10 @@
 /** A mistaken Retry-After must not stop the connector for days. */
 const RETRY_AFTER_MS_MAX = 3_600_000
-/** Only these statuses blame the record. Any other failure could be caused by the URL, the login or the receiver. */
+/**
+ * Only these statuses mean that the record is bad. Others may be caused by the URL, the credentials or the receiver.
+ */
 const recordStatuses: ReadonlySet<number> = new Set([400, 413, 422])
-/** These statuses describe the receiver, so other records would get them too. */
+/** These statuses do not depend on the record, so requests for other records would fail too. */
 const outageStatuses: ReadonlySet<number> = new Set([401, 429, 502, 503])
 
 /** No connection was established, so the failure cannot be caused by the record. */

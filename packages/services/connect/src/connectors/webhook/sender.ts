@@ -12,7 +12,7 @@ export type Post = (request: WebhookRequest) => Promise<WebhookResponse>
 type ReceiverState = 'up' | 'down' | 'unknown'
 type SenderContext = Pick<TaskContext, 'config' | 'clock' | 'pause' | 'stopping'>
 
-/** Repeats each request until the receiver accepts or refuses it. */
+/** Retries each request until the receiver accepts or permanently rejects it. */
 export class Sender {
   readonly #context: SenderContext
   readonly #post: Post
@@ -33,23 +33,25 @@ export class Sender {
     context.stopping.addEventListener('abort', () => this.#wakeAll())
   }
 
-  /** Why the request that has been failing the longest is not delivered. */
+  /** The error of the request that has been failing the longest. */
   get problem(): string | undefined {
     return this.#failing.values().next().value
   }
 
-  /** What the latest attempt has shown. */
+  /** The receiver's state according to the latest attempt. */
   get receiver(): ReceiverState {
     return this.#receiver
   }
 
-  /** Aborts when the next attempt fails, which ends a wait for more records. */
+  /**
+   * A signal that aborts at the next failed attempt. The worker uses it to cancel a fetch that is waiting for records.
+   */
   get nextFailure(): AbortSignal {
     if (this.#failure.signal.aborted) this.#failure = new AbortController()
     return this.#failure.signal
   }
 
-  /** Returns undefined if the task stops, or if `isHeld` says that the record may now be with another worker. */
+  /** Returns undefined if the task stops, or if `isHeld` returns false because the record's lock may have expired. */
   async send(request: WebhookRequest, isHeld: () => boolean): Promise<Exclude<Result, { kind: 'failed' }> | undefined> {
     const { clock } = this.#context
     try {
@@ -58,13 +60,14 @@ export class Sender {
         if (result === undefined) return undefined
         if (result.kind !== 'failed') {
           this.#receiver = 'up'
-          // A repeated request has succeeded, so the outage is probably over.
+          // A retry has succeeded, so the outage is probably over.
           if (this.#failing.has(request)) this.#wakeAll()
           return result
         }
         this.#receiver = result.isOutage ? 'down' : 'unknown'
         this.#failure.abort()
-        // A single failure is common, for example when the receiver has just closed an idle connection.
+        // The first failure is not reported unless it has a long Retry-After. Single failures are common, for example
+        // when the receiver has just closed an idle connection.
         if (failures > 0 || this.#pausedUntilMs - clock.monotonicMs() > BACKOFF_MS_MAX) {
           this.#failing.set(
             request,

@@ -11,7 +11,7 @@ const TAKE_BYTES_MAX = 1 << 20
 const ROUND_MS = 1000
 /** A shorter outage of the share group, such as an election, does not count as a failure. */
 const OBSTACLE_MS = 5000
-/** While it is unknown whether the receiver or a record is at fault, one more record is tried at this interval. */
+/** While it is unknown whether the receiver or a record causes the failures, one more record is sent per interval. */
 const PROBE_MS = 5000
 
 export type WorkerContext = Pick<
@@ -22,14 +22,15 @@ export type Queue = Pick<ShareConsumer, 'take' | 'acknowledge' | 'obstacle'>
 
 interface Held {
   readonly delivery: Delivery
-  /** The lock is certain to last until this time. */
+  /** The record's acquisition lock is valid until at least this time. */
   lockedUntilMs: number
   isRenewing?: boolean
 }
 
 /**
- * Takes records from a share group and sends them. It keeps a record until the receiver has responded permanently, so an
- * outage uses up no delivery attempts. The group withholds the next record with the same key until then.
+ * Fetches records from a share group and sends them. The worker holds a record until the receiver accepts or
+ * permanently rejects it, so an outage uses up no delivery attempts. Until then, the group does not deliver the next
+ * record with the same key.
  */
 export class Worker {
   readonly #context: WorkerContext
@@ -67,7 +68,10 @@ export class Worker {
     await Promise.all(this.#held.values())
   }
 
-  /** Returns how many records to take now. Waiting for a quarter of the space avoids a fetch for each record. */
+  /**
+   * Returns how many records to fetch now. It waits until a quarter of the capacity is free, so that it does not fetch
+   * once per record.
+   */
   #wanted(): number {
     const { size } = this.#held
     if (this.#loss !== undefined || size > 0.75 * HELD_RECORDS_MAX || this.#heldBytes >= HELD_BYTES_MAX) return 0

@@ -24,7 +24,10 @@ const implemented: Record<Engine, readonly string[]> = {
   mysql: ['user', 'sslMode', 'useSSL', 'requireSSL', 'verifyServerCertificate', 'serverSslCert']
 }
 
-/** Matches `name=value`. Some parameters are harmless only with the value that describes what the sink does anyway. */
+/**
+ * Matches the `name=value` parameters that are ignored. Some of them are accepted only with the value that matches the
+ * sink's own behavior.
+ */
 const tuning: Record<Engine, RegExp> = {
   postgres:
     /^(?:(?:ApplicationName|(?:connect|login|socket)Timeout|prepareThreshold|reWriteBatchedInserts|tcpKeepAlive)=.*|stringtype=unspecified)$/,

@@ -20,13 +20,16 @@ export interface Settings {
   readonly excluded: readonly string[]
   readonly placeholder: string
   readonly nameFormat: string
-  /** Names are always quoted. Where the original would not quote them, they get the case that Postgres would use. */
+  /**
+   * The sink always quotes names. If the original connector would leave them unquoted, the sink converts them to
+   * lowercase, as Postgres would.
+   */
   readonly isLowercase: boolean
   readonly canCreate: boolean
   readonly canEvolve: boolean
 }
 
-/** Returns the name under which this config has a key that Debezium and Confluent name differently. */
+/** For a key that Debezium and Confluent name differently, returns the name that this config uses. */
 export function keyNameIn(config: Config, flavor: Flavor, name: string): string {
   const other = debeziumNames.get(name)!
   return config.given.has(other) || (flavor === 'debezium' && !config.given.has(name)) ? other : name

@@ -16,7 +16,7 @@ export async function connectMysql({ url, user, password }: Settings, guard: Gua
   const ssl = { ...ca, rejectUnauthorized: tlsMode.startsWith('verify'), verifyIdentity: tlsMode === 'verify-full' }
   const open = async (hasTls: boolean): Promise<MysqlConnection> => {
     const socket = connect({ host: address, port, noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEPALIVE_MS })
-    // mysql2 gives TLS no name for a host that is an IP address. Node would then expect a certificate for localhost.
+    // For an IP address, mysql2 passes no server name to TLS, and Node would then expect a certificate for localhost.
     Object.assign(socket, { _host: host })
     try {
       const connection = await createConnection({
@@ -58,7 +58,7 @@ function adapt(connection: Connection, destroy: () => void): MysqlConnection {
       return { rows: [], count: affectedRows, warningCount: warningStatus }
     },
     close() {
-      // A polite end would wait for a server that no longer responds.
+      // A graceful shutdown would hang if the server no longer responds.
       destroy()
       return Promise.resolve()
     }

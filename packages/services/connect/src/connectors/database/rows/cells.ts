@@ -80,7 +80,7 @@ function isJsonText(schema: Schema | null, text: string): boolean {
   }
 }
 
-/** The shortest text of the largest float is slightly above that float, so MySQL would reject it. */
+/** The largest float is printed in full, because its shortest decimal form is slightly larger and MySQL rejects it. */
 const floatText = (float: number): string => String(Math.abs(float) === FLOAT_MAX ? float : shortestFloat(float))
 
 function textEncoder(schema: Schema | null, engine: Engine): Encoder {
@@ -100,7 +100,10 @@ function textEncoder(schema: Schema | null, engine: Engine): Encoder {
   }
 }
 
-/** Both databases round surplus decimal places without an error, and MySQL compares any other text as 0. */
+/**
+ * Validates numbers, because both databases silently round extra decimal places, and MySQL treats non-numeric text as 0
+ * in comparisons.
+ */
 function numberEncoder({ engine, column }: Conversion, text: Encoder): Encoder {
   const scale = column.kind === 'integer' ? 0 : column.scale
   const fraction = scale === undefined ? '(?:\\.\\d+)?' : scale > 0 ? `(?:\\.\\d{1,${scale}})?` : ''

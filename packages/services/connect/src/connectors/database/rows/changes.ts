@@ -17,7 +17,7 @@ export interface Change {
 
 interface Route {
   readonly table: TableName
-  /** By the fields of the key, then by those of the value. */
+  /** Cached shapes, indexed by the key's fields and then by the value's fields. */
   readonly shapes: Record<'envelope' | 'flat', WeakMap<Fields, WeakMap<Fields, Shape>>>
 }
 
@@ -51,7 +51,9 @@ export class ChangeReader {
     }))
   }
 
-  /** Returns `skipped` for a delete or truncate that is turned off, and `redundant` for a record without an effect. */
+  /**
+   * Returns `skipped` for a delete or truncate that the config disables, and `redundant` for a record with no effect.
+   */
   read(record: SinkRecord): Change | 'skipped' | 'redundant' {
     const { valueSchema, value } = record
     if (value === null) {

@@ -46,7 +46,7 @@ const logical = new Map<string | undefined, Types>([
   ['io.debezium.time.ZonedTimestamp', instant]
 ])
 
-/** MySQL indexes only columns with a maximum length. Three of these fit into one key. */
+/** MySQL can index only columns with a maximum length. Up to three columns of these types fit into one primary key. */
 const mysqlKeys = new Map([
   ['longtext', 'varchar(255)'],
   ['longblob', 'varbinary(255)']

@@ -7,7 +7,7 @@ import { placeholderTest } from './placeholder.ts'
 import type { Shape } from './shapes.ts'
 import { foldName } from './table-names.ts'
 
-/** Returns the position of the column with this name, or else of the only one that differs in case, or -1. */
+/** Returns the position of the column with this name, or else of the only case-insensitive match, or else -1. */
 export function columnIndex(columns: readonly Pick<Column, 'name'>[], name: string): number {
   const exact = columns.findIndex((column) => column.name === name)
   if (exact >= 0) return exact
@@ -86,6 +86,9 @@ export class Mapping {
   }
 }
 
-/** The old row cannot supply the value, because its delete may be in another partition and already be applied. */
+/**
+ * The value cannot be copied from the row with the old key, because that row's delete may be in another partition and
+ * may already have been applied.
+ */
 const VALUE_OF_OTHER_KEY =
   "The row's key has changed, and the source did not send this large value. Set REPLICA IDENTITY FULL on the source table, and update the row there so that all its values are sent again. Then skip this record."

@@ -21,8 +21,9 @@ interface Round {
 }
 
 /**
- * Merges the changes to one table by key, because Postgres rejects an upsert that has a key twice. If the new order
- * breaks a constraint, the runtime halves the batch, which restores the original order as far as necessary.
+ * Merges the changes to one table by key, because Postgres rejects an upsert that contains a key twice. Merging
+ * reorders changes. If that violates a constraint, the runtime splits the batch in half repeatedly, which restores the
+ * original order as far as necessary.
  */
 export class TableChanges {
   readonly #table: Table
@@ -79,7 +80,7 @@ export class TableChanges {
     return this.#entryOf(key, row)
   }
 
-  /** Is the same for keys that the database may regard as equal, such as `É ` and `e`, or `1.0` and `1`. */
+  /** Returns the same string for keys that the database may treat as equal, such as `É ` and `e`, or `1.0` and `1`. */
   #looseKey(key: readonly number[], row: Row): string {
     let id = ''
     for (const column of key) {

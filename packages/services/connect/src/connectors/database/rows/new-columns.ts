@@ -34,7 +34,8 @@ export function newColumns(
       const [value, isKey] = [values[index]!, index < shape.keyCount]
       if (isKey && value === null) throw new RecordError(`The primary key field ${field} is null.`)
       isPlaceholder ??= placeholderTest(settings.placeholder)
-      // Such a value does not reveal a type. If possible, its column is added later, and is null until then.
+      // Without a schema, a null or a placeholder has no known type. If the sink may add columns, it adds this one when
+      // a real value arrives.
       const isGuess = schema === null && !isKey && (value === null || isPlaceholder(value))
       if (isGuess && settings.canEvolve) continue
       const problem = nameProblem(name, engine)

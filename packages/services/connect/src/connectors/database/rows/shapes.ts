@@ -14,7 +14,7 @@ export type Fields = readonly RowField[]
 export interface Shape {
   readonly fields: Fields
   readonly keyCount: number
-  /** For each field, its position among the values of the record's key followed by those of its value. */
+  /** For each field, its index in the concatenation of the record's key values and its row values. */
   readonly positions: readonly number[]
   readonly isEnvelope: boolean
 }

@@ -19,7 +19,7 @@ export const foldName = (name: string, settings: Settings): string =>
 export const sourceFieldsOf = (format: string): string[] =>
   [...format.matchAll(/\$\{source\.(\w+)\}/g)].map((match) => match[1]!)
 
-/** `source` has the values of the format's `${source.FIELD}` placeholders. Their dots never separate a schema. */
+/** `source` has the values for the `${source.FIELD}` placeholders. A dot in such a value is not a schema separator. */
 export function tableNameOf(settings: Settings, topic: string, source?: ReadonlyMap<string, string>): TableName {
   const { flavor, nameFormat, url } = settings
   const fill = (part: string): string =>

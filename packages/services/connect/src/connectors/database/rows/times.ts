@@ -8,13 +8,17 @@ const [MICRO, MILLI, DAY] = [1000n, 1_000_000n, 86_400_000_000_000n]
 const FRACTION_DIGITS_MAX = 6
 /** The days from 1970 to the end of the year 9999. */
 const DAYS_MAX = 2_932_896n
-/** The databases accept more, such as `now`, or `01/02/03` in an order that depends on their settings. */
+/**
+ * Only ISO 8601 is allowed. The databases would also accept text such as `now`, or `01/02/03`, whose meaning depends on
+ * their settings.
+ */
 const ISO_START = /^(?:[+-]?\d{4,}[-/]\d\d?[-/]\d|\d{8}(?:T|$)|-?\d+:\d\d|-?infinity$)/
 const ZONED = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d)?)(\.\d+)? ?([+-]\d\d)(?::?(\d\d))?$/
 
 /**
- * Reads an integer that has no logical type. Debezium chooses its unit by the precision of the source column, which is
- * assumed to equal that of the target. Outside a change event, Kafka Connect's unit applies, which is milliseconds.
+ * Converts an integer without a logical type to a date or time. Debezium chooses the unit by the precision of the
+ * source column, which is assumed to equal the precision of the target column. Outside a change event, times are in
+ * milliseconds, as in Kafka Connect.
  */
 export function untypedTemporal(text: string, column: Column, isEnvelope: boolean): string {
   if (!/^-?\d{1,19}$/.test(text)) throw new RecordError('A date or time must be an ISO 8601 string or an integer.')

@@ -16,7 +16,7 @@ const READ_BYTES = 256 * 1024
 export async function openDiskSpool(parent: string): Promise<Spool> {
   await mkdir(parent, { recursive: true })
   for (const name of await readdir(parent)) await rm(join(parent, name), { recursive: true, force: true })
-  // A predecessor that is still running must not find this spool under its own paths.
+  // The directory name is random, so that a previous task that is still running cannot write into this spool.
   const directory = await mkdtemp(join(parent, 'spool-'))
   const unsaved = new Set<DiskFile>()
   let count = 0
@@ -127,7 +127,7 @@ function chunkOf(frame: Buffer): Chunk {
   return chunk
 }
 
-/** Serialization turns a JsonNumber into a plain object, and no other value is a plain object. */
+/** Restores JsonNumbers, which serialization turns into plain objects. No other value is a plain object. */
 function revive(value: unknown): Value {
   if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return value as Value
   if (Array.isArray(value)) {

@@ -9,7 +9,7 @@ import { endpointOf, prefixOf } from '../s3-keys.ts'
 const TIMEOUT_MS = 30_000
 const READ_BYTES = 4 * 1024 * 1024
 
-/** The bucket client's messages give advice for tiered storage. */
+/** The bucket client's error messages refer to tiered storage. These replacements adapt them to the connector. */
 const rewordings: readonly (readonly [string, string])[] = [
   [', or raise gregor.tier.timeout.ms', ''],
   [', or shorten the retention of tiered topics', ''],
@@ -57,7 +57,7 @@ export async function openS3Target({ config, guard }: ConnectorContext): Promise
     { environment: {}, resolve: (host, port) => (address ??= guard.address(host, port)) }
   )
   const prefix = prefixOf(config)
-  // No key has this prefix, so the listing is empty.
+  // This only tests access. The sink writes no key with this prefix, so the response is small.
   await bucket.list(`${prefix}+`).catch((error: unknown) => {
     bucket.close()
     reworded(error)
@@ -72,7 +72,8 @@ export async function openS3Target({ config, guard }: ConnectorContext): Promise
     } catch (error) {
       if (error instanceof BucketError && error.fault === 'exists') return false
       if (!(ifAbsent && error instanceof ConditionRefusedError)) return reworded(error)
-      // Without the condition, a predecessor may replace the file, but only with the same offsets.
+      // The store does not support conditional writes. A previous task that is still running may then overwrite the
+      // file, but only with a file that covers the same offsets.
       isConditional = false
       return put(key, file)
     }

@@ -23,7 +23,7 @@ export function fileSink(
       }
     },
     async open(context) {
-      // Otherwise the task would look healthy until its first file is due.
+      // Check the target now. Otherwise, a task with a broken target would look healthy until its first file is due.
       await probe(context)
       const spool = await openDiskSpool(join(context.directory, `files-${context.task}`))
       return new FileWriter(context, settingsOf(context.config), spool, () => openTarget(context))

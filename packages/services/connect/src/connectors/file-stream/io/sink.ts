@@ -27,7 +27,7 @@ function append(context: SinkContext, text: string): Promise<void> {
       await handle.appendFile(text)
       await handle.datasync()
     } catch (error) {
-      // Otherwise each attempt on a full disk would leave a part of a line behind.
+      // Undo the partial write. Otherwise, each attempt on a full disk would leave an incomplete line in the file.
       await handle.truncate(size)
       throw error
     }

@@ -16,7 +16,7 @@ import { isMissing, validateFile, withFile } from './file.ts'
 const POLL_MS = 200
 const CHUNK_BYTES = 256 << 10
 const LINE_BYTES_MAX = 16 << 20
-/** This many bytes before the position are read again, to notice that the file was replaced. */
+/** This many bytes before the position are read again and compared, to detect that the file was replaced. */
 const OVERLAP_BYTES = 256
 const valueSchema: Schema = { type: 'string', optional: false }
 

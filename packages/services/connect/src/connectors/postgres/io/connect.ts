@@ -26,7 +26,10 @@ export interface PostgresLogin {
 const CONNECT_TIMEOUT_MS = 10_000
 const KEEPALIVE_DELAY_MS = 30_000
 const INVALID_AUTHORIZATION = '28000'
-/** A connector keeps idle connections. Older servers lack these settings, and would reject them in the login's options. */
+/**
+ * Disables timeouts that would close a connector's long-lived connections. This is a query, because older servers lack
+ * these settings and would reject them as startup options.
+ */
 const DISABLE_TIMEOUTS = `SELECT set_config(name, '0', false) FROM pg_settings
   WHERE name IN ('idle_session_timeout', 'transaction_timeout')`
 
@@ -59,7 +62,7 @@ async function open(address: string, login: PostgresLogin, ssl: ConnectionOption
     port: login.port,
     database: login.database,
     user: login.user,
-    // Given a function, the library does not look for a password in the broker's ~/.pgpass.
+    // If the password is a function, the library does not look for one in the broker's ~/.pgpass.
     password: () => login.password ?? '',
     ssl,
     application_name: login.applicationName ?? 'gregor',

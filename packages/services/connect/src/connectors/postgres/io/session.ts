@@ -20,7 +20,7 @@ export interface Session extends Database {
   close(): void
 }
 
-/** These override the server's and the user's defaults, which would change the text of values or end long reads. */
+/** These override server and role defaults that could change the text format of values or abort long reads. */
 const settings = {
   DateStyle: 'ISO',
   IntervalStyle: 'iso_8601',
@@ -70,7 +70,7 @@ export async function openSession(
   // Closing also interrupts a statement that is waiting for a lock.
   stopping.addEventListener('abort', close)
   if (stopping.aborted) close()
-  // After the connection is lost, the library's error no longer says why.
+  // Keep the first error, because later queries on a lost connection fail without naming the cause.
   let whyLost: Error | undefined
   client.once('error', (error) => (whyLost = error))
   return {
@@ -109,7 +109,7 @@ function openStream(connection: CopyConnection, ended: Promise<unknown>): Change
   const sendStatus = (wantsReply: boolean) => {
     if (!failure) connection.sendCopyFromChunk(statusUpdate(confirmedLsn, Date.now(), wantsReply))
   }
-  // The server closes a connection that is silent, so the status is also sent while the socket is paused.
+  // The server disconnects a client that sends nothing, so the status is also sent while the socket is paused.
   const timer = setInterval(() => {
     if (bufferedBytes < BUFFERED_BYTES_MAX) silentTicks++
     if (silentTicks > SILENT_TICKS_MAX) fail(new Error('PostgreSQL has not responded for two minutes.'))

@@ -5,7 +5,7 @@ export interface ColumnType {
   readonly schema: Schema
   /** Converts PostgreSQL's text form. Throws a RecordError if the schema cannot represent the value. */
   readonly parse: (text: string) => Value
-  /** Fills a NOT NULL column whose value PostgreSQL did not send, as in the old row of a delete. */
+  /** The value for a NOT NULL column that PostgreSQL did not send, for example in the old row of a delete. */
   readonly zero: Value
 }
 

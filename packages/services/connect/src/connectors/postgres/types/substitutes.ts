@@ -50,7 +50,7 @@ export function defaultOf(type: PostgresType, column: ColumnType, expression: st
   }
 }
 
-/** Returns Debezium's stand-in for an unchanged large value, or undefined if the schema cannot hold one. */
+/** Returns Debezium's placeholder for an unchanged TOAST value, or undefined if the schema cannot represent one. */
 export function placeholderOf(schema: Schema, text: string): Value | undefined {
   if (schema.type === 'string') return text
   if (schema.type === 'bytes' && schema.name !== logicalTypes.decimal) return Buffer.from(text)

@@ -8,14 +8,20 @@ import { Sender } from '../sender.ts'
 import { Worker } from '../worker.ts'
 import { Receiver } from './receiver.ts'
 
-/** Only a restart of the task uses up an attempt. This is the highest limit that brokers allow by default. */
+/**
+ * A delivery attempt is used up only when a record's lock is lost, for example in a restart of the task. This is the
+ * highest limit that brokers allow by default.
+ */
 const DELIVERY_ATTEMPTS = 10_000
-/** After a leader change, a record whose worker is gone waits this long. It is the lowest value allowed by default. */
+/**
+ * After a leader change, a record held by a dead worker is redelivered after this time. This is the shortest lock
+ * duration that brokers allow by default.
+ */
 const LOCK_MS = 15_000
 
 export const webhookSink: QueueSink = { validate, consume }
 
-/** It sends no request, because the receiver would take it for an event. */
+/** Only opens a connection, because the receiver would treat a test request as an event. */
 async function validate(context: ConnectorContext): Promise<Problem[]> {
   try {
     const socket = await new Receiver(context).connect()
@@ -29,7 +35,7 @@ async function validate(context: ConnectorContext): Promise<Problem[]> {
 async function consume(context: QueueSinkContext): Promise<void> {
   const { kafka, groupId: group, config } = context
   const topics = config.list('topics')
-  // Setting up the queue would create a topic whose name is misspelled.
+  // Check that the topics exist first, because `setUpQueue` would create a topic whose name is misspelled.
   for (const topic of topics) await kafka.cluster.topic(topic)
   await setUpQueue.run(kafka as Session, {
     topics,
