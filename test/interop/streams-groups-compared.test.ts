@@ -323,7 +323,10 @@ describe('kafka-streams-groups', () => {
     tool(application, 'org.apache.kafka.tools.streams.StreamsGroupCommand', line)
   const instances: StreamsInstance[] = []
 
-  /** Removes what differs between any two runs: ids, ports, stack frames and the order of the rows. Gregor also words its errors differently. */
+  /**
+   * Removes what differs between any two runs: ids, ports, stack frames and the order of the rows. Also removes error
+   * messages, which Gregor words differently.
+   */
   const normalized = (output: string): string[] =>
     output
       .split('\n')

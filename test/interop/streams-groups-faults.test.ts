@@ -83,7 +83,7 @@ longTest(
         await run.victimHost.crash()
       })
     )
-    // Each broker is killed once, so every leader and coordinator is. The first dies while the groups rebalance.
+    // Each broker is killed once, which hits every leader and coordinator. The first kill happens during a rebalance.
     const restarts = runs.map((run) => run.startVictim())
     for (const { id } of cluster.layout.brokers) {
       await Promise.all(runs.map(feed))

@@ -32,7 +32,7 @@ const create = (id: string, partitions?: Record<string, number>) =>
 const closeAll = (...instances: StreamsInstance[]) => Promise.all(instances.map((instance) => instance.close()))
 const runs = (instance: StreamsInstance, tasks: number) =>
   instance.until(`it runs ${tasks} tasks`, ({ state, active }) => state === 'RUNNING' && active.length === tasks)
-/** The second subtopology counts, and so has the state. */
+/** The second subtopology does the counting, so it is the stateful one. */
 const stateful = (tasks: readonly string[]): string[] => tasks.filter((task) => task.startsWith('1_'))
 
 test.concurrent('each instance knows which hosts can answer an interactive query, also after one leaves', async () => {

@@ -14,7 +14,7 @@ const coordinatorErrors = new Set<number>([
   ErrorCode.NOT_COORDINATOR
 ])
 
-/** Sends the requests of one streams group to a single broker, and records the responses without their sentences. */
+/** Sends one streams group's requests to a single broker, and records the responses without their message texts. */
 export class StreamsTranscript {
   readonly entries: object[] = []
   readonly #client: RawClient

@@ -49,7 +49,7 @@ describe('gregor migrate', () => {
     expect(notes).not.toContain('not checked')
   })
 
-  test.each([0, 1])('checks %i of one streams group if that is the level of streams.version', async (level) => {
+  test.each([0, 1])('checks a streams group only if streams.version is above 0 (level %i)', async (level) => {
     const group = stored('words', {
       key: keyOf(17, 'words'),
       value: Buffer.from('000000000001000000000000000000', 'hex')

@@ -76,7 +76,7 @@ export const features: readonly Feature[] = [
   { name: 'kraft.version', minLevel: 0, maxLevel: 1, firstLevel: 1, fixed: true },
   /**
    * The Kafka version of the metadata: 30 is 4.3-IV0, and 33 is 4.4-IV2. Tools derive the release of a cluster from it.
-   * No behavior depends on it, because the features of 4.4 that need a level have their own.
+   * No behavior depends on it, because the 4.4 features that need a flag each have a separate one.
    */
   { name: 'metadata.version', minLevel: 30, maxLevel: 33, firstLevel: 30 },
   /** Share groups (KIP-932) and their dead-letter queues (KIP-1191). */

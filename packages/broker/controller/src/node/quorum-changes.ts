@@ -38,8 +38,8 @@ const pingMs = { usual: 1_500, most: 8_000 }
 export class QuorumChanges {
   readonly #options: QuorumChangesOptions
   /**
-   * Stopped voters whose member record was removed together with their vote. Kafka's tools unregister a controller
-   * right after they remove it, and expect that to succeed.
+   * Voters that were removed while stopped, which also deleted their member records. Kafka's tools unregister a
+   * controller right after they remove it from the voters, and expect that request to succeed.
    */
   readonly #removedVoters = new Set<BrokerId>()
   #lastChange: Promise<unknown> = Promise.resolve()

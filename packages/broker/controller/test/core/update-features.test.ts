@@ -96,7 +96,7 @@ describe('UpdateFeatures', () => {
     )
   })
 
-  test('if the cluster is beyond a Kafka release in one feature, the error explains how to upgrade the others', () => {
+  test('if one feature is already above the requested release, the error explains how to upgrade the others', () => {
     const controller = new CoreHarness()
     update(controller, ['share.version', 2, upgrade])()
     const { errorMessage } = update(controller, ['share.version', 1, upgrade], ['metadata.version', 31, upgrade])()

@@ -405,7 +405,7 @@ describe('UnregisterController', () => {
     await cluster.time.pass(2_000)
   }
 
-  test('removes an observer once it has stopped, and then no longer knows it', async () => {
+  test('removes an observer once it has stopped, and then reports it as not registered', async () => {
     await startedWithObserver()
     expect(await unregister(4)).toMatchObject(refused('is running'))
     await cluster.kill(4)

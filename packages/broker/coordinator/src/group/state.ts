@@ -26,7 +26,7 @@ export interface GroupsState {
   readonly shareGroups: GroupStore<ShareRecord, ShareGroup>
   /** Hard state: the streams groups (KIP-1071). No other group can have the same id. */
   readonly streamsGroups: GroupStore<StreamsRecord, StreamsGroup>
-  /** Hard state: the tombstones that the log lacks for groups whose id was taken by a group of another kind. */
+  /** Hard state: the tombstones that still have to be written for groups replaced by a group of another type. */
   readonly leftovers: VersionedMap<string, GroupLevelRecord>
   /** Hard state: the latest record for each committed offset. */
   readonly offsets: OffsetStore

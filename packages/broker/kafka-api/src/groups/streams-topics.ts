@@ -6,20 +6,20 @@ import type { RequestContext } from '../requests/request-context.ts'
 type Missing = NonNullable<StreamsHeartbeatResult['missing']>
 type Ports = TopicCreationPorts & { readonly clock: Clock }
 
-/** Creates the internal topics of streams groups, in the name of the member whose heartbeat found them missing. */
+/** Creates the internal topics of streams groups, on behalf of the member whose heartbeat found them missing. */
 export class StreamsTopics {
   readonly #ports: Ports
   readonly #inFlight = new Map<string, Promise<void>>()
   /** The reason for each recent failure. A topic is not tried again before `retryAtMs`. */
   readonly #failures = new Map<string, { readonly message: string; readonly retryAtMs: number }>()
-  /** The last problem that was reported to a member of each group, for as long as the member keeps trying. */
+  /** The last creation failure reported to each group. An entry expires once the group's members stop retrying. */
   readonly #reported = new Map<string, { readonly problem: string; readonly expiresAtMs: number }>()
 
   constructor(ports: Ports) {
     this.#ports = ports
   }
 
-  /** Starts to create the topics. Resolves when none of them is being created any more. */
+  /** Starts creating the topics. Resolves once every attempt in progress has succeeded or failed. */
   async create({ topics, retryMs }: Missing, context: RequestContext, groupId: string): Promise<void> {
     const nowMs = this.#ports.clock.monotonicMs()
     for (const [name, { retryAtMs }] of this.#failures) if (retryAtMs <= nowMs) this.#failures.delete(name)
@@ -42,7 +42,7 @@ export class StreamsTopics {
     await Promise.all(topics.flatMap(({ name }) => this.#inFlight.get(name) ?? []))
   }
 
-  /** Explains why the first topic that has a problem was not created. Returns undefined if no problem is known. */
+  /** Returns the reason for the first topic that could not be created, or undefined if no failure is known. */
   problemOf({ topics, retryMs }: Missing, context: RequestContext, groupId: string): string | undefined {
     for (const { name } of topics) {
       const reason = context.whyNotCreate?.(name) ?? this.#failures.get(name)?.message

@@ -89,7 +89,7 @@ async function createAll(
 }
 
 /**
- * Creates topics in a client's name, and waits a few seconds for their leaders. Returns the topics that could not be
+ * Creates topics on a client's behalf, and waits a few seconds for their leaders. Returns the topics that could not be
  * created, and never rejects. `details` is the text for the audit log.
  */
 export async function createTopicsFor(

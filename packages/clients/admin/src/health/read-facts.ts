@@ -122,7 +122,7 @@ export async function readQueues(session: Session) {
   }
 }
 
-/** A coordinator that does not list its groups is reported by the check of all groups. */
+/** Ignores coordinators that fail to list their groups, because the general groups check reports them. */
 export async function readStreams({ cluster }: Session) {
   const { groups } = await allGroups(cluster)
   const running = groups.filter(({ type, state }) => type === 'streams' && state !== 'Empty')

@@ -47,7 +47,7 @@ test.each([
   ])
 })
 
-test('names only the first of hundreds of groups without standbys', () => {
+test('names only the first few of hundreds of groups without standbys', () => {
   const ids = Array.from({ length: 300 }, (_, index) => `app-${index}`)
   expect(check('Stable', {}, ids)).toHaveLength(4)
 })

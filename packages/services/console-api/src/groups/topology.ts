@@ -26,7 +26,7 @@ export async function describeTopology({ caller, session }: HttpRequest, id: str
   return { isDescribed: description !== null, subtopologies, globalStores }
 }
 
-/** The description names repartition topics without the application id, which is their prefix in the cluster. */
+/** The description names repartition topics without their application id prefix. This adds the prefix. */
 function withFullNames(node: TopologyDescriptionNode, subtopology: Subtopology, group: string): Processor {
   const known = [...inputTopicsOf(subtopology), ...subtopology.repartitionSinkTopics]
   const fullName = (topic: string): string =>

@@ -2,7 +2,7 @@ import { withFault } from '../faults/rates.ts'
 import { SeededRandom } from '../world/random.ts'
 import type { Draw } from './drawn.ts'
 
-/** The search for planted bugs uses the seeds up to this one, and some bugs show in only one of them. */
+/** Mutation testing uses the seeds up to this one. They must not change, since only one seed catches some mutants. */
 const MUTANT_SEEDS = 600
 
 /** A streams group takes the place of two other workloads, so that the average run does not take longer. */
@@ -24,7 +24,7 @@ export function withStreams(draw: Draw, seed: number): Draw {
     streams: { sessionTimeoutMs, rebalanceTimeoutMs: random.pick([1_000, 3_000])!, standbys },
     groups: { classic: false, consumer: undefined },
     transactions: undefined,
-    // Other runs test the log. A light load pays for the additional topics.
+    // Other runs test the log. A light produce load offsets the cost of the additional topics.
     shape: { topics: [{ ...draw.shape.topics[0]!, partitions: 3 }] },
     log: { batchesPerSecond: 2, deletionsPerSecond: 0, readers: 1 },
     faults: withFault(random.chance(0.3) ? new Map() : draw.faults, 'strikeRevocation', random),

@@ -470,7 +470,7 @@ export const questions: Readonly<Record<string, Question>> = {
   },
   StreamsGroupHeartbeat: {
     ask: () => ({ ...streamsJoin }),
-    // The group has no problem and has its description, and another member has the warm-up task.
+    // The group has no status to report, its description is stored, and another member has the warm-up task.
     empty: ['acceptableRecoveryLagLegacy', 'status', 'warmupTasks', 'topologyDescriptionRequired']
   },
   StreamsGroupDescribe: {

@@ -64,7 +64,7 @@ describe('the random run parameters', () => {
     for (const kind of siteFaults) expect(draws.filter(({ faults }) => faults.has(kind))).toEqual(withSites)
   })
 
-  test('give a streams group and its fault to about one in eight of the seeds above 600', () => {
+  test('give a streams group and strikeRevocation to about one in eight of the seeds above 600', () => {
     const draws = Array.from({ length: 1_000 }, (_, index) => drawRun(601 + index))
     const having = draws.filter(({ faults }) => faults.has('strikeRevocation')).length
     expect(having).toBeGreaterThan(100)

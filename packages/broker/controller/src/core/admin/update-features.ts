@@ -54,7 +54,10 @@ export function updateFeatures(
 const isUnknown = ({ feature, maxVersionLevel }: FeatureUpdateKey): boolean =>
   maxVersionLevel > 0 && features.every(({ name }) => name !== feature)
 
-/** Whether an upgrade names a lower level than the cluster has. A new cluster has levels from several Kafka releases. */
+/**
+ * Whether an upgrade requests a lower level than the finalized one. This can happen with `--release-version`, because
+ * the initial feature levels of a cluster come from different Kafka releases.
+ */
 function isExceeded(
   { image }: ControllerState,
   { feature: name, maxVersionLevel, upgradeType }: FeatureUpdateKey

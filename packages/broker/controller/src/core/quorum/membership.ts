@@ -134,7 +134,7 @@ export function removalProblem(
   return refusal(ErrorCode.INVALID_REQUEST, message)
 }
 
-/** Returns the reason why a node cannot be unregistered (KIP-1312). Only a stopped member that does not vote can be. */
+/** Returns the reason why a node cannot be unregistered (KIP-1312). Only a stopped observer can be unregistered. */
 export function unregistrationProblem(
   { conf, members }: QuorumView,
   { nodeId, alive, isBroker }: { readonly nodeId: BrokerId; readonly alive: boolean; readonly isBroker: boolean }

@@ -31,7 +31,7 @@ function validate(context: GroupContext, request: TxnOffsetCommitRequest): Error
   const streamsGroup = context.state.streamsGroups.get(groupId)
   if (streamsGroup !== undefined) {
     const errorCode = anonymous ? ErrorCode.NONE : checkStreamsCommit(streamsGroup, request)
-    // Producers know only the error code of classic groups.
+    // Producers do not handle STALE_MEMBER_EPOCH, so they get the equivalent error of classic groups.
     return errorCode === ErrorCode.STALE_MEMBER_EPOCH ? ErrorCode.ILLEGAL_GENERATION : errorCode
   }
   const consumerGroup = context.state.consumerGroups.get(groupId)

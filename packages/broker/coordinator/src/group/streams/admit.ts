@@ -41,7 +41,7 @@ export interface Heartbeat {
   readonly records: GroupRecord[]
 }
 
-/** Makes every check that can reject a heartbeat of a member that is not leaving. Changes nothing. */
+/** Runs every check that can reject a join or a regular heartbeat. Does not change any state. */
 export function admitHeartbeat(context: GroupContext, input: StreamsHeartbeatInput): Heartbeat | Rejection {
   const { request } = input
   const { groupId, memberId } = request
@@ -132,7 +132,7 @@ export function checkTopology(
   return { ...sizeTopology(topology, topics), topology, topicChanges, metadataHash }
 }
 
-/** A member may still report a task that it was given before its topics shrank. */
+/** A member may still report a task that was assigned to it before its topics were recreated with fewer partitions. */
 function checkOwnedTasks(
   { subtopologies, problem }: CheckedTopology,
   current: StreamsAssignment,

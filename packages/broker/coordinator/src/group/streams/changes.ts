@@ -25,7 +25,10 @@ export function appendStreamsChange(
   })
 }
 
-/** The rollback may have restored members, which need timers, or a group whose id a classic group had taken. */
+/**
+ * The rollback may have restored members, which need timers again. It may also have restored a streams group that a
+ * classic group had replaced, in which case the classic group is removed.
+ */
 function onRejected(context: GroupContext, group: StreamsGroup, errorCode: number): void {
   context.emit({ type: 'change-refused', group: group.groupId, errorCode: groupAppendError(errorCode) })
   context.streamsSoftStateOf(group.groupId).endpoints = undefined

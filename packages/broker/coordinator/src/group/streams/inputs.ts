@@ -10,7 +10,7 @@ import type { MissingTopic } from './topology/sizing.ts'
 
 export interface StreamsHeartbeatResult {
   readonly response: StreamsGroupHeartbeatResponse
-  /** Set if internal topics are missing. The caller creates them, because that takes the client's permissions. */
+  /** Set if internal topics are missing. The caller creates them, because that requires the client's permissions. */
   readonly missing?: {
     readonly topics: readonly MissingTopic[]
     /** How long a failed creation is remembered before it is tried again. */

@@ -1,5 +1,6 @@
-// Earlier versions of Gregor skip the records of streams groups. A log that comes from Kafka may therefore hold a
-// streams group and, without tombstones in between, a later group of another kind with the same id. The later one wins.
+// Earlier versions of Gregor skip the records of streams groups. A log migrated from Kafka may therefore contain a
+// streams group followed by a group of another type with the same id, without tombstones in between. On replay, the
+// later group replaces the earlier one.
 import { groupTombstones } from '../consumer/member-records.ts'
 import type { GroupContext } from '../context.ts'
 import type { GroupLevelRecord } from '../records.ts'
@@ -14,7 +15,7 @@ export const leftoverKey = (record: GroupLevelRecord): string =>
     'member' in record ? record.member : 'regex' in record ? record.regex : ''
   ])
 
-/** Returns the tombstones for a group of another kind that has the id of the group that `record` writes. */
+/** If `record` writes a group whose id belongs to a group of another type, returns the tombstones for the latter. */
 export function displacedBy(state: GroupsState, { type, group, value }: GroupLevelRecord): readonly GroupLevelRecord[] {
   if (value === null) return []
   if (type === 'group' || type === 'consumer-group' || type === 'share-group') {

@@ -5,8 +5,9 @@ import type { StreamsGroup } from './streams-group.ts'
 import { inputTopics } from './topology/topology.ts'
 
 /**
- * Returns NONE if the member may commit these offsets. An older epoch is accepted if the member has run all the tasks
- * since that epoch. Otherwise, every rebalance would abort the transactions of the members that it does not affect.
+ * Returns NONE if the member may commit these offsets. An older member epoch is accepted if the member has owned all of
+ * the affected tasks since that epoch. Without this rule, every rebalance would also abort the transactions of members
+ * whose tasks did not move.
  */
 export function checkStreamsCommit(
   group: StreamsGroup,

@@ -18,8 +18,8 @@ export function reconcileTasks(heartbeat: Heartbeat, target: MemberTarget): Stre
   // If a member does not list its tasks, assume that it still holds them.
   const holdsAny = (tasks: Tasks): boolean => hasTasks(tasks) && (owned === null || overlap(owned, tasks))
   if (current.state === TaskState.unrevoked && holdsAny(current.pendingRevocation)) return current
-  // A warm-up stays until its active task is free, and then changes its role in one step. If it were revoked first, the
-  // client would close the task and lose the contents of its in-memory stores.
+  // The member keeps a warm-up task until the previous owner has released the active task, and the warm-up then becomes
+  // active in one step. If it were revoked first, the client would close the task and lose its in-memory stores.
   const wanted = { ...target.tasks, warmup: union(target.tasks.warmup, target.tasks.active) }
   const kept = byRole(intersect, current.assigned, wanted)
   const pendingRevocation = byRole(subtract, current.assigned, kept)

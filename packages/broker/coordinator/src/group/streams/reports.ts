@@ -7,14 +7,15 @@ import type { WarmupProgress } from './soft-state.ts'
 
 /** The period over which the progress of a warm-up is measured. */
 const SAMPLE_MS = 10_000
-/** The longest that a warm-up with an unknown lag may take. It is the classic protocol's probing interval (KIP-441). */
+/** The maximum duration of a warm-up with an unknown lag. It equals the classic probing interval (KIP-441). */
 const UNKNOWN_LAG_MS_MAX = 600_000
 
 /**
  * Remembers the offsets that a member reports.
  *
  * Kafka Streams 4.4 learns a changelog's end offset only from records that it restores, so it never knows the lag of a
- * task that has an empty or idle changelog. Such a warm-up counts as caught up once its offsets have almost stopped.
+ * task that has an empty or idle changelog. Such a warm-up counts as caught up once its offset grows by at most
+ * `streams.acceptable.recovery.lag` within SAMPLE_MS.
  */
 export function updateReport(context: GroupContext, { group, memberId, config, isJoin, input }: Heartbeat): void {
   const { reports } = context.streamsSoftStateOf(group.groupId)

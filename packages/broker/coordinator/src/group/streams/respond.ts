@@ -10,7 +10,7 @@ import { BLANK_RESPONSE } from './responses.ts'
 import type { MemberTarget } from './target.ts'
 import { listsOfRoles } from './task-sets.ts'
 
-/** Conditions that a successful heartbeat reports, because most error codes would end the client's thread. */
+/** Conditions that a successful heartbeat reports, because most error codes are fatal to the stream thread. */
 export const StreamsStatus = {
   staleTopology: 0,
   missingSourceTopics: 1,

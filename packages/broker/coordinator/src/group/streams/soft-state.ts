@@ -6,7 +6,7 @@ import type { StreamsTimer } from './inputs.ts'
 import type { SizedTopology } from './topology/sizing.ts'
 import type { Topology } from './topology/topology.ts'
 
-/** What a member has told this coordinator about the state on its disk. */
+/** The offsets that a member has reported to this coordinator for its local state. */
 interface MemberReport {
   /** The version of the member's heartbeats. */
   readonly version: number
@@ -54,7 +54,7 @@ export interface StreamsSoftState {
   checked: CheckedTopology | undefined
   /** Undefined if the group has changed since the endpoints were last computed. */
   endpoints: Endpoints | undefined
-  /** By address. A change of one member leaves the entries of the other instances valid. */
+  /** The cached entries, by address. When a member changes, only the entry of its own instance is recomputed. */
   endpointEntries: ReadonlyMap<string, EndpointEntry>
   /** The end of the initial rebalance delay, on the monotonic clock. */
   delayedUntilMs: number

@@ -27,7 +27,7 @@ export const NO_ASSIGNMENT_YET: StreamsAssignment = {
   activeSince: new Map()
 }
 
-/** Epochs start at 1, because a member that waits for the first assignment needs an epoch that does not mean "join". */
+/** Epochs start at 1, because epoch 0 means "join" and cannot be given to a member that awaits its first tasks. */
 const FIRST_TARGET: TargetEpoch = { assignmentEpoch: 1, assignmentTimestamp: 0 }
 const FIRST_VALUE: StreamsGroupValue = {
   epoch: 1,
@@ -44,8 +44,8 @@ export interface GroupHeader extends StreamsGroupValue, TargetEpoch {
 /**
  * The hard state of one streams group (KIP-1071). Only `replay` changes it.
  *
- * There is no index of task owners. If the log is compacted while it is loaded, a task may briefly have two owners, and
- * the assignments alone are correct again by the end of the log.
+ * There is deliberately no index of task owners. If the log is compacted while it is being loaded, a task may briefly
+ * have two owners. The per-member assignments are correct again at the end of the log, but an index might not be.
  */
 export class StreamsGroup {
   readonly groupId: string

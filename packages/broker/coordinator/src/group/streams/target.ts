@@ -12,7 +12,7 @@ import { reportedOffsets } from './reports.ts'
 import { nextEpochRecord } from './streams-group.ts'
 import { inAnyRole } from './task-sets.ts'
 
-/** The tasks that a member is to hold in an assignment epoch. */
+/** A member's target assignment, and its assignment epoch. */
 export interface MemberTarget {
   readonly epoch: number
   readonly tasks: Tasks
@@ -56,7 +56,7 @@ function hasWarmedUp(context: GroupContext, { group, memberId, config }: Heartbe
   return epoch === assignmentEpoch && isHandoverDue(warmup, reports, config['streams.acceptable.recovery.lag'])
 }
 
-/** A member that is joining or has stopped runs nothing, whatever it is assigned. */
+/** A joining member or a stopped static member runs no tasks, regardless of its assignment. */
 function runningTasksOf({ group, memberId, isJoin }: Heartbeat, id: string): TaskSet {
   const { memberEpoch, assigned } = group.currentOf(id)
   const isIdle = id === memberId ? isJoin : memberEpoch === MemberEpoch.leavingTemporarily
@@ -118,7 +118,7 @@ function assign(context: GroupContext, heartbeat: Heartbeat, epoch: number): Tas
     if (!sameTasks(previous, tasksOf(id)))
       records.push({ type: 'streams-target', group: groupId, member: id, value: tasksOf(id) })
   }
-  // An assignment without tasks does not start the interval, so the first real one follows as soon as possible.
+  // An assignment without tasks does not start the assignment interval, so that it does not delay the next one.
   const assignmentTimestamp = result === undefined ? 0 : context.now.wallMs
   records.push({ type: 'streams-target-epoch', group: groupId, value: { assignmentEpoch: epoch, assignmentTimestamp } })
   if (result === undefined) return NO_TASKS

@@ -28,7 +28,7 @@ test('a group is described with its topology, the derived partition counts, its 
   })
 })
 
-test('a group is listed with the type streams, and the requests for other types name the right one', () => {
+test('a group is listed with the type streams, and the other describe APIs point to StreamsGroupDescribe', () => {
   const story = new StreamsStory()
   expect(story.describeStreams().errorCode).toBe(ErrorCode.GROUP_ID_NOT_FOUND)
   story.deleteTopic('in')
@@ -160,7 +160,7 @@ describe('the topology description', () => {
     expect(story.describeStreams(false)).toMatchObject({ topologyDescription: null, topologyDescriptionStatus: 0 })
   })
 
-  test('outlasts the members, and is requested again by a new coordinator and after a restart', () => {
+  test('is kept after the members leave, and is requested again by a new coordinator and after a restart', () => {
     const story = new StreamsStory()
     const [a] = story.start(thread('a'))
     push(story)
@@ -170,7 +170,7 @@ describe('the topology description', () => {
     expect(story.enter(a).topologyDescriptionRequired).toBe(true)
   })
 
-  test('is rejected from a stranger, for another topology and above 1 MiB, and a large one is not requested again', () => {
+  test('is rejected for an unknown member or epoch, and is rejected and not requested again above 1 MiB', () => {
     const story = new StreamsStory()
     const [a] = story.start(thread('a'))
     expect(push(story, { groupId: 'other' })).toBe(ErrorCode.GROUP_ID_NOT_FOUND)

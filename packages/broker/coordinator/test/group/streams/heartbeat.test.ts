@@ -162,7 +162,7 @@ describe('membership', () => {
 })
 
 describe('reconciliation', () => {
-  test('a task moves only after its owner has given it up, and the waiting member returns sooner', () => {
+  test('a task moves only after its owner has revoked it, and the waiting member heartbeats sooner', () => {
     const { story, a, b, revocation } = revoking()
     expect(revocation).toMatchObject({ memberEpoch: a.epoch, standbyTasks: [], warmupTasks: [] })
     a.receive(revocation)
@@ -319,7 +319,7 @@ describe('statuses', () => {
     expect(a.active).toHaveLength(2)
   })
 
-  test('missing internal topics are handed to the caller, and tasks follow at once when they exist', () => {
+  test('missing internal topics are returned to the caller, and tasks are assigned as soon as they exist', () => {
     const story = new StreamsStory({ 'group.streams.assignment.interval.ms': 1000 })
     story.deleteTopic('log')
     const a = thread('a')
@@ -344,7 +344,7 @@ describe('statuses', () => {
     expect(story.events.filter(({ type }) => type === 'streams-not-ready')).toHaveLength(1)
   })
 
-  test.each([{}, { memberEpoch: -1 }])('a shutdown request (%j) holds until the group is empty', (fields) => {
+  test.each([{}, { memberEpoch: -1 }])('a shutdown request (%j) lasts until the group is empty', (fields) => {
     const story = new StreamsStory()
     const [a, b] = story.start(thread('a'), thread('b'))
     story.beat(a, { ...fields, shutdownApplication: true })
@@ -414,7 +414,7 @@ describe('a static member', () => {
     expect(story.enter(thread('b', { instanceId: 'i' })).errorCode).toBe(ErrorCode.UNRELEASED_INSTANCE_ID)
   })
 
-  test('is not shut down again by the request that stopped the whole application', () => {
+  test('does not get the earlier shutdown request when the application restarts', () => {
     const story = new StreamsStory()
     const [a] = story.start(thread('a', { instanceId: 'i' }))
     story.beat(a, { memberEpoch: -2, shutdownApplication: true })

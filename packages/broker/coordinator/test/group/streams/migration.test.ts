@@ -31,7 +31,7 @@ describe('changing the protocol', () => {
     expect([typesIn(story), story.offsets()]).toEqual([['classic'], { 'in-0': 7 }])
   })
 
-  test('a classic group with members refuses, and the error says how long to wait', () => {
+  test('a classic group with members rejects a streams member, and the error says how long to wait', () => {
     const story = new StreamsStory()
     startClassic(story)
     expect(story.enter(thread('a'))).toMatchObject({
@@ -81,7 +81,7 @@ describe('changing the protocol', () => {
 describe('changing the topology', () => {
   const changed = topologyOf({ sourceTopics: ['in'] }, { sourceTopics: ['log'] })
 
-  test('a group with members refuses, and names the difference and the next step', () => {
+  test('a group with members rejects a changed topology, and names the difference and the next step', () => {
     const story = new StreamsStory()
     story.start(thread('a'))
     expect(story.enter(thread('b', { topology: changed }))).toMatchObject({

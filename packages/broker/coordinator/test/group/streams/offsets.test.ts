@@ -44,7 +44,7 @@ test('a commit needs a member, its epoch and OffsetCommit version 9', () => {
   )
 })
 
-test('an administrator can commit only while the group is empty, and a producer without a member at any time', () => {
+test('an admin client can commit only while the group is empty, but a producer without a member id always can', () => {
   const story = new StreamsStory()
   const [a] = story.start(thread('a'))
   expect(commit(story, '', -1)).toEqual([UNKNOWN_MEMBER_ID, NONE])

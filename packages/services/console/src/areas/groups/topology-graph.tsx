@@ -11,7 +11,7 @@ interface Props {
   readonly noteOn: (topic: string) => string
 }
 
-/** Generated names differ at the end, so the middle is cut. */
+/** Truncates a long name in the middle, because generated names differ only at the end. */
 const shortened = (text: string): string =>
   text.length > CHARACTERS_MAX ? `${text.slice(0, CHARACTERS_MAX / 2 - 2)}…${text.slice(1 - CHARACTERS_MAX / 2)}` : text
 

@@ -38,7 +38,7 @@ export async function count(thread: StreamThread, history: StreamsHistory): Prom
     const source = { groupId: STREAMS_GROUP, groupCoordinator, log: logOf(task) }
     if (position.offset === undefined) {
       const stored = await stableOffset(process, source)
-      // A deposed coordinator that does not know of the assignment may not know the previous owner's commits either.
+      // A stale coordinator may lack the previous owner's commits, so use only the one that confirmed the assignment.
       if ((await groupCoordinator.node()) !== thread.confirmedBy) continue
       position.offset = Math.max(stored, 0)
     }

@@ -28,7 +28,7 @@ export interface ThreadOptions extends StreamsSettings {
 
 /** This factor allows for a coordinator clock that runs slightly fast. */
 const SESSION_SHARE = 0.9
-/** A copy of the state is within the default `acceptable.recovery.lag` after two heartbeats. */
+/** With these values, a restoring task is within the default `acceptable.recovery.lag` after two heartbeats. */
 const CHANGELOG_END = 40_000
 const RESTORED_PER_HEARTBEAT = 16_000
 

@@ -17,9 +17,10 @@ export function placeActiveTasks({ tasks, threads, processes }: Model): void {
       return false
     })
 
-  // In partition order, a member above its quota gives up tasks of every subtopology, not all tasks of the last one.
+  // Sorting by partition makes a member above its quota lose tasks evenly from all subtopologies, instead of only from
+  // the last one.
   let open = tasks.filter(hasHistory).sort((left, right) => left.partition - right.partition)
-  // A task that is warming up has already been promised to that member.
+  // A member that is warming up a task gets that task first.
   open = place(open, (task) => task.formerWarmup)
   open = place(open, (task) => task.formerOwner)
   open = place(open, (task) => task.runner)
@@ -27,7 +28,7 @@ export function placeActiveTasks({ tasks, threads, processes }: Model): void {
   open = place(open, (task) => leastLoaded(withRecentState(task).map(siblingOf)))
   open = place(open, (task) => leastLoaded(task.reports.map(({ thread }) => siblingOf(thread))))
 
-  // In subtopology order, the tasks of each subtopology are spread over the members.
+  // The remaining tasks are placed in subtopology order, which spreads each subtopology over the members.
   const order = new LoadOrder(processes)
   tasks.forEach(({ copies }) => {
     if (copies.length > 0) return

@@ -15,7 +15,7 @@ export class LoadOrder {
     const { threads } = this
     const { process } = thread
     const listed = this.#listed[process.rank]!
-    // The usual move is from the front to the end. `splice` would allocate an array for each of its two steps.
+    // A thread usually moves from the front to the end. Unlike `splice`, `shift` and `push` do not allocate an array.
     if (threads[0] === listed) threads.shift()
     else threads.splice(threads.indexOf(listed), 1)
     addLoad(thread, change)

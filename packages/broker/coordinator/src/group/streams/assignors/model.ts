@@ -21,7 +21,7 @@ export interface StickyInput {
   readonly standbyReplicas: number
   /** The keys of the client tags to spread the copies of a task over, the most important first. */
   readonly rackAwareTags: readonly string[]
-  /** Without these settings, tasks move at once. */
+  /** If undefined, tasks move immediately, without a warm-up. */
   readonly warmups?: WarmupSettings
 }
 
@@ -128,7 +128,7 @@ function addHistory(thread: Thread, tasksById: ReadonlyMap<string, readonly Task
   if (running !== undefined) each(running, (task) => (task.runner ??= thread))
 }
 
-/** Every thread reports the whole state directory of its process, so the longest report stands for all of them. */
+/** Every thread reports the whole state directory of its process, so only the longest report is used. */
 function addReports({ threads }: Process, tasksById: ReadonlyMap<string, readonly Task[]>): void {
   const thread = threads.reduce((most, next) => (next.member.offsets.length > most.member.offsets.length ? next : most))
   thread.member.offsets.forEach(({ subtopologyId, partition, offset }) => {

@@ -2,9 +2,9 @@ import { LoadOrder } from './load-order.ts'
 import { addLoad, leastLoadedThread, type Model, type Process, type Task, type Thread } from './model.ts'
 
 /**
- * Gives every stateful task `replicas` standbys, each in a process of its own. Standbys start where their state already
- * is, and only move if that spreads the task over more tag values or evens out the load. An assignment therefore stays
- * as it is when it is computed again for the same members.
+ * Gives every stateful task `replicas` standbys, each in a different process. A standby is first placed where its state
+ * already is. It moves only if that spreads the task over more tag values or balances the load. Running the assignor
+ * again for the same members therefore changes nothing.
  */
 export function placeStandbyTasks({ tasks, processes }: Model, replicas: number): void {
   const stateful = tasks.filter((task) => task.stateful)
@@ -88,7 +88,7 @@ class Placement {
     return best!
   }
 
-  /** The spread of a process that has an unused value for every tag that still has one. No process can exceed it. */
+  /** An upper bound for `spreadOf`. It has a bit for each tag that has a value that none of the copies uses yet. */
   #spreadLimit(copies: readonly Thread[], ignored: number): number {
     let limit = 0
     for (let tag = 0; tag < this.#valueCounts.length; tag++) {
@@ -111,7 +111,7 @@ function spreadOf({ tags }: Process, copies: readonly Thread[], ignored: number)
   return spread
 }
 
-/** Whether none of the first `count` copies has this value of a tag. A missing tag says nothing about the location. */
+/** Whether none of the first `count` copies has this tag value. A missing tag never counts as a new value. */
 function isNewValue(
   value: string | undefined,
   tag: number,

@@ -4,8 +4,8 @@ import { isKnownOffset, offsetIn, type TaskSet } from './tasks.ts'
 type Reports = Pick<StickyMember, 'offsets' | 'endOffsets'>
 
 /**
- * Leaves a running stateful task where it is if its new owner would first have to restore the state. As far as the
- * limit allows, the new owner gets a warm-up task. The other tasks wait for their turn.
+ * Keeps a running stateful task on its current member if the new owner would first have to restore the state. For up to
+ * `replicas` such tasks, the new owner gets a warm-up task. The other tasks wait until a warm-up has finished.
  */
 export function delayColdMoves({ tasks }: Model, { replicas, acceptableLag }: WarmupSettings): void {
   if (replicas === 0) return
@@ -19,7 +19,7 @@ export function delayColdMoves({ tasks }: Model, { replicas, acceptableLag }: Wa
   })
 }
 
-/** Whether one of a member's warm-up tasks can be handed over, which takes a new target assignment. */
+/** Whether one of a member's warm-up tasks is ready to become active, which requires a new target assignment. */
 export function isHandoverDue(warmup: TaskSet, reports: Reports, acceptableLag: number): boolean {
   for (const [subtopologyId, partitions] of warmup) {
     if (reports.endOffsets === undefined) return true
@@ -40,7 +40,10 @@ function isColdMove(task: Task, acceptableLag: number): boolean {
   return !task.formerStandbys.some(isCaughtUp) && !(formerWarmup !== undefined && isCaughtUp(formerWarmup))
 }
 
-/** A task that waits also keeps its standbys, since the standby that its runner was meant to get cannot exist yet. */
+/**
+ * A task whose move is delayed also keeps its previous standbys. The new assignment may have planned a standby on the
+ * member that still runs the task, and that member cannot hold both.
+ */
 function copiesWhileWaiting({ runner, warmup, formerStandbys, copies }: Task): Thread[] {
   const kept = [runner!]
   for (const thread of formerStandbys.concat(copies.slice(1))) {

@@ -2,8 +2,9 @@ import { largest } from './repartition-sizes.ts'
 import { type Subtopology, summarize } from './topology.ts'
 
 /**
- * Gives the repartition topics of each copartition group the size of the group, by changing `sizes`. Returns a message
- * if the topics of a group cannot have the same size. `sizeOf` prefers the size of an existing topic to `sizes`.
+ * Updates `sizes` so that each repartition topic has the partition count of its copartition group. Returns an error
+ * message if the topics of a group cannot have the same count. `sizeOf` returns a topic's actual count if the topic
+ * exists, and otherwise its entry in `sizes`.
  */
 export function copartition(
   subtopologies: readonly Subtopology[],
@@ -15,9 +16,9 @@ export function copartition(
       repartitionSourceTopics.filter(({ partitions }) => partitions !== 0).map(({ name }) => name)
     )
   )
-  // Kafka applies a fixed size to every group that has only repartition topics, even if the fixed topic is not in that
-  // group. Doing the same gives an application the same topics on both. If fixed sizes differ, Kafka rejects the
-  // topology, and here each applies only to its own group.
+  // Kafka applies a fixed size to every copartition group that has only repartition topics, even if the fixed topic is
+  // not in that group. Gregor does the same, so that an application gets the same topics on both systems. If the fixed
+  // sizes differ, Kafka rejects the topology, whereas Gregor applies each size only to its own copartition group.
   const fixedSizes = new Set(Array.from(fixed, sizeOf))
   const commonFixedSize = fixedSizes.size === 1 ? [...fixedSizes][0] : undefined
 

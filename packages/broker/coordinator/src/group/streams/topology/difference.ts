@@ -16,7 +16,10 @@ export function firstDifference(stored: Topology, offered: Topology): string | u
   return undefined
 }
 
-/** Lists the parts of a topology, each before its details. A part that is either present or absent has no value. */
+/**
+ * Flattens a topology into a map from the name of each element to its value. An element precedes its settings. The
+ * value is empty if only the presence of the element matters.
+ */
 function factsOf({ subtopologies }: Topology): Map<string, string> {
   const facts = new Map<string, string>()
   for (const { subtopologyId } of subtopologies) facts.set(`subtopology ${subtopologyId}`, '')

@@ -1,9 +1,9 @@
 import { inputTopics, type Subtopology } from './topology.ts'
 
 /**
- * Returns the size of each repartition topic before copartitioning: the size that the topology fixes, or else the
- * largest input of the subtopology that writes the topic. As in Kafka, inputs whose size is not known yet are ignored.
- * A topic that nothing writes, or that is only fed by a loop, is missing from the result.
+ * Returns the partition count of each repartition topic before copartitioning. This is the count that the topology
+ * specifies, or else that of the largest input of the subtopology that writes to the topic. As in Kafka, inputs whose
+ * count is not known yet are ignored. The result omits a topic that has no writer, or whose only input is a cycle.
  */
 export function repartitionSizes(
   subtopologies: readonly Subtopology[],

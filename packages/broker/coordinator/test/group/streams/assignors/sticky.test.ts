@@ -16,12 +16,12 @@ const activeOf = (input: StickyInput): Record<string, string[]> => held(reconcil
 const inZone = (value: string): Partial<StickyMember> => ({ tags: [{ key: 'zone', value }] })
 
 describe('active tasks', () => {
-  test('go to the least loaded process, and there to the least loaded thread', () => {
+  test('go to the least loaded thread of the least loaded process', () => {
     const members = ['a1', 'a2', 'b1', 'b2'].map((id) => member(id))
     expect(activeOf(groupOf(2, members))).toEqual({ a1: ['0_0'], a2: [], b1: ['0_1'], b2: [] })
   })
 
-  test('of every subtopology are shared with a member that joins', () => {
+  test('move to a new member from every subtopology', () => {
     const subtopologies = new Map(['0', '1'].map((id) => [id, { taskCount: 2, stateful: true }]))
     const members = [member('a', { active: ['0_0', '0_1', '1_0', '1_1'] }), member('b')]
     expect(activeOf(groupOf(0, members, { subtopologies }))).toEqual({ a: ['0_0', '1_0'], b: ['0_1', '1_1'] })

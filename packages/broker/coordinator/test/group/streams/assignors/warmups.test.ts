@@ -25,7 +25,7 @@ const runsAll = member('a', { active: ['0_0', '0_1', '0_2', '0_3'] })
 const runsTwo = member('a', { active: ['0_0', '0_1'] })
 
 describe('warm-up tasks', () => {
-  test('are limited in number, and all moved tasks keep running until their turn', () => {
+  test('are limited in number, and tasks that wait to move keep running on their old owners', () => {
     const group = next(4, [runsAll, member('b')])
     expect(held(group, 'active')).toEqual({ a: ['0_0', '0_1', '0_2', '0_3'], b: [] })
     expect(held(group, 'warmup')).toEqual({ a: [], b: ['0_2'] })
@@ -69,7 +69,7 @@ describe('warm-up tasks', () => {
     expect(holders(group, 'warmup').size).toBe(0)
   })
 
-  test('are due for a handover only if both offsets are known and close, or can never be reported', () => {
+  test('are ready for a handover only if the lag is known and acceptable, or the member cannot report it', () => {
     const { warmup } = member('b', { warmup: ['0_1'] }).previous
     const unknown = offsetsOf({ '0_1': 2 ** 63 })
     const reports = [

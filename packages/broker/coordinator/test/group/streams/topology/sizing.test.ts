@@ -58,7 +58,7 @@ describe('sizing a topology', () => {
     })
   })
 
-  test('names only the first of hundreds of missing source topics', () => {
+  test('names only the first three of hundreds of missing source topics', () => {
     const sourceTopics = Array.from({ length: 300 }, (_, index) => `in-${100 + index}`)
     expect(size(topologyOf({ sourceTopics }), { 'in-100': 1 })).toMatchObject({
       problem: {
