@@ -92,6 +92,8 @@ export class Jobs {
     const keepsState = job.keepState && (caller.principal === previous.owner || !holdsData)
     const next = { ...previous, id: keepsState ? previous.id : this.#newId(), ...this.#programOf(caller, job) }
     const stored = await this.#change(caller, 'ReplaceJob', previous, next)
+    // A task fences only its own predecessor. Tasks without a successor could still run on a frozen broker.
+    await this.#resources.fence(previous, next.taskCount)
     if (!keepsState) await this.#removeResources(previous)
     return stored
   }

@@ -98,6 +98,15 @@ test('an isolated broker stops its jobs, and starts them again when it is still 
   expect(alive()).toEqual([false, true])
 })
 
+test('the pause before a restart does not exceed the limit that the failure names', async () => {
+  const { world, pass } = await broker()
+  for (let failures = 1; failures <= 8; failures++) {
+    world.children.at(-1)!.fail(Object.assign(new Error('The target is down.'), { pauseMsMax: 2000 }))
+    await pass(2500)
+    expect(world.children).toHaveLength(failures + 1)
+  }
+})
+
 test('a broker stops a job without reading the definitions, but does not start one', async () => {
   const { world, pass, alive } = await broker()
   world.canRead = false

@@ -2,7 +2,7 @@ import { asError, onAbort, pause, sizeText, within } from '@gregor/base'
 import { type Child, ChildExitError } from '../child-process.ts'
 import { groupIdOf, stateTopicOf, transactionalIdsOf } from '../core/names.ts'
 import type { StoredJob } from '../job.ts'
-import type { TaskReport } from '../task.ts'
+import type { TaskFailure, TaskReport } from '../task.ts'
 import type { JobStart, ReportCall } from './job-calls.ts'
 import type { RunnerPorts } from './ports.ts'
 
@@ -98,8 +98,9 @@ export class JobProcess {
     return startChild({ ...program, caller: owner, clientId: `job-${job.name}`, handlers: all, memoryBytes })
   }
 
-  #masked(error: unknown): Error {
-    return new Error(this.#mask(asError(error).message))
+  #masked(error: unknown): TaskFailure {
+    const { message, pauseMsMax }: TaskFailure = asError(error)
+    return Object.assign(new Error(this.#mask(message)), pauseMsMax !== undefined && { pauseMsMax })
   }
 
   /** Rejects if the process hangs. */

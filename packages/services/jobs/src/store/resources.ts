@@ -45,9 +45,9 @@ export class JobResources {
   }
 
   /** Aborts the job's open transactions, and makes further ones fail, even if a process still runs on another broker. */
-  async fence(job: JobDefinition): Promise<void> {
+  async fence(job: JobDefinition, firstTask = 0): Promise<void> {
     if (!this.#exists(internalTopics.transactionState)) return
-    for (const transactionalId of transactionalIdsOf(job)) {
+    for (const transactionalId of transactionalIdsOf(job).slice(firstTask)) {
       await this.#asBroker(async ({ cluster }) => {
         const coordinator = await cluster.transactionCoordinator(transactionalId)
         const request = { transactionalId, transactionTimeoutMs: TIMEOUT_MS, producerId: -1, producerEpoch: -1 }
