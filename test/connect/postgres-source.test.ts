@@ -292,6 +292,21 @@ describe('tables', () => {
     expect(run.context.details['skippedTables']).toContain('public.keyless has no replica identity')
   })
 
+  test('that are created later include the writes of a transaction that stays open during a restart', async () => {
+    const first = await start().streaming()
+    await sql('CREATE TABLE later (id int PRIMARY KEY); INSERT INTO later VALUES (1)')
+    const writer = await postgres.connect()
+    await writer.query('BEGIN; INSERT INTO later VALUES (2)')
+    Object.assign(first.context.clock, { monotonicMs: () => performance.now() + 60_000 })
+    await until('the table is published', async () => (await published()).includes('later'))
+    const second = start({}, { offsets: await first.stop() })
+    const waiting = "SELECT FROM pg_stat_activity WHERE query LIKE 'SELECT transactionid FROM pg_locks%'"
+    await until('the task waits for the transaction', async () => (await sql(waiting)).length > 0)
+    await writer.query('COMMIT')
+    await writer.end()
+    expect(await second.changes(2)).toEqual(['r 1', 'r 2'])
+  })
+
   test('and columns that are not chosen are not read', async () => {
     await sql(
       "CREATE TABLE items_old (id int PRIMARY KEY); INSERT INTO items_old VALUES (1); INSERT INTO items VALUES (1, 'a')"
@@ -375,6 +390,18 @@ describe('values', () => {
     ])
   })
 
+  test('of excluded columns are not part of a rejected change', async () => {
+    await sql('CREATE TABLE odd (id int PRIMARY KEY, secret text, grid int[]); ALTER TABLE odd REPLICA IDENTITY FULL')
+    const run = await start({ 'column.exclude.list': 'public.odd.secret' }, { tolerates: true }).streaming()
+    await sql("INSERT INTO odd VALUES (1, 'private', '{{1},{2}}'); DELETE FROM odd; INSERT INTO odd VALUES (2)")
+    await run.changes(1)
+    const letters = run.context.rejected.map(({ record }) => String('bytes' in record && record.bytes))
+    expect(letters).toEqual([
+      expect.stringContaining('"before":null,"after":["1",null,"{{1},{2}}"]'),
+      expect.stringContaining('"before":["1",null,"{{1},{2}}"],"after":null')
+    ])
+  })
+
   test('of an unknown type are reported if they are omitted', async () => {
     await sql(
       'ALTER TABLE items ADD mark pg_lsn, ADD twice int GENERATED ALWAYS AS (2 * id) STORED; INSERT INTO items VALUES (1)'
@@ -446,9 +473,11 @@ describe('validation', () => {
 
   test('warns of rows that can share a topic and a key', async () => {
     await sql(`CREATE TABLE "größe" (id int PRIMARY KEY); CREATE TABLE "grüße" (id int PRIMARY KEY);
-      CREATE TABLE ranks (id int PRIMARY KEY DEFERRABLE); ALTER TABLE ranks REPLICA IDENTITY FULL`)
+      CREATE TABLE ranks (id int PRIMARY KEY DEFERRABLE); ALTER TABLE ranks REPLICA IDENTITY FULL;
+      CREATE TABLE codes (code int UNIQUE); ALTER TABLE codes REPLICA IDENTITY FULL`)
     expect(await validate()).toEqual([
       warning('table.include.list', 'public.ranks is DEFERRABLE'),
+      warning('table.include.list', 'public.codes comes from a unique index that may contain NULL'),
       warning('table.include.list', 'public.größe, public.grüße share a topic')
     ])
   })

@@ -203,11 +203,13 @@ describe('a sink task', () => {
     expect(await traceOf('patient')).toContain('Offsets 1 to 2 of topic events, partition 0 were deleted')
   })
 
-  test.concurrent('reads a topic that was deleted and created again from its beginning', async () => {
+  test.concurrent('reads a topic that was deleted and created again from its beginning, even with auto.offset.reset=latest', async () => {
     await connect.createTopic('again')
     // A shared kafkajs client would create the deleted topic when it refreshes its metadata.
+    await connect.write('again', 'skipped')
+    await createSink('recreated', { topics: 'again', 'consumer.override.auto.offset.reset': 'latest' })
+    await untilLag('recreated', 0)
     await connect.write('again', 'old')
-    await createSink('recreated', { topics: 'again' })
     await untilLines('recreated', 1)
     await untilLag('recreated', 0)
     await withAdmin(kafka, (own) => own.deleteTopics({ topics: ['again'] }))

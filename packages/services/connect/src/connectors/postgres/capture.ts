@@ -13,6 +13,7 @@ import { readSnapshot } from './snapshot.ts'
 /** While the captured tables have no changes, the position is committed this often so that the slot can advance. */
 const QUIET_COMMIT_INTERVAL_MS = 2000
 const TABLE_CHECK_INTERVAL_MS = 10_000
+const TRANSACTION_CHECK_INTERVAL_MS = 100
 const NAME_LENGTH_MAX = 63
 const beginSnapshot = 'BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY'
 
@@ -88,6 +89,9 @@ export class Capture {
     if (loss) return yield* this.#begin(database, plan, slot)
     if (plan.additions.length === 0 || !this.#hasSnapshots || (saved.snapshot && !saved.snapshot.tables)) {
       await publish(database, config, plan)
+      // The previous task may have ended before its temporary slot was ready. A resumed snapshot must not need a
+      // spare slot, so this waits for the open transactions directly.
+      if (saved.snapshot?.tables) await this.#awaitOpenTransactions(database)
       return saved
     }
     const tables = new Set([...(saved.snapshot?.tables ?? []), ...plan.additions.map(({ oid }) => oid)])
@@ -99,6 +103,17 @@ export class Capture {
     // temporary slot waits for those transactions, so that the snapshot includes their writes.
     await this.#importSnapshot(database, true)
     return position
+  }
+
+  async #awaitOpenTransactions(database: Session): Promise<void> {
+    const { pause, stopping } = this.#context
+    const list = async (): Promise<string[]> =>
+      (await database.rows("SELECT transactionid FROM pg_locks WHERE locktype = 'transactionid'")).map(([id]) => id!)
+    const earlier = new Set(await list())
+    while ((await list()).some((id) => earlier.has(id))) {
+      await pause(TRANSACTION_CHECK_INTERVAL_MS, stopping)
+      stopping.throwIfAborted()
+    }
   }
 
   get #hasSnapshots(): boolean {

@@ -30,6 +30,8 @@ export interface Table extends TableName {
   /** Row-level security applies to the connector's user. */
   readonly hasPolicies: boolean
   readonly hasDeferrableKey: boolean
+  /** The table has neither a primary key nor an identity index, and one of its unique indexes allows NULL. */
+  readonly hasNullableKey: boolean
 }
 
 export const listTables = (database: Database): Promise<Table[]> =>
@@ -40,6 +42,10 @@ export const listTables = (database: Database): Promise<Table[]> =>
        has_schema_privilege(n.oid, 'USAGE') AND has_any_column_privilege(c.oid, 'SELECT') AS "isReadable",
        row_security_active(c.oid) AS "hasPolicies",
        EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary AND NOT indimmediate) AS "hasDeferrableKey",
+       NOT EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND (indisprimary OR indisreplident)) AND EXISTS (
+         SELECT FROM pg_index JOIN pg_attribute ON attrelid = indrelid AND attnum = ANY (indkey)
+         WHERE indrelid = c.oid AND indisunique AND indpred IS NULL AND indexprs IS NULL AND NOT attnotnull
+       ) AS "hasNullableKey",
        ARRAY(SELECT relid::oid::int8 FROM (SELECT relid FROM pg_partition_tree(c.oid)
          UNION SELECT relid FROM pg_partition_ancestors(c.oid)) family WHERE relid <> c.oid) AS relatives,
        NOT EXISTS (

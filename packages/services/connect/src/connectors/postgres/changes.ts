@@ -67,7 +67,9 @@ export class ChangeReader {
           try {
             if (this.#advance(message)) records.push(...this.#recordsOf(message, now))
           } catch (error) {
-            await this.#monitor.reject(`the change at LSN ${lsnText(message.lsn)}`, message, error)
+            const shown =
+              message.tag === 'TRUNCATE' ? message : this.#formats.get(message.oid)?.withoutExcluded(message)
+            await this.#monitor.reject(`the change at LSN ${lsnText(message.lsn)}`, shown, error)
           }
       }
     }

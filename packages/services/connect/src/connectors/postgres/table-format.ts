@@ -50,6 +50,8 @@ export class TableFormat {
   readonly #hasTombstones: boolean
   readonly #fields: readonly Field[]
   readonly #keyFields: readonly Field[]
+  /** For each column, whether the config lets its values leave the database. */
+  readonly #isChosen: readonly boolean[]
   readonly #keySchema: Schema | null
   readonly #valueSchema: Schema
 
@@ -67,6 +69,7 @@ export class TableFormat {
       .map(qualified)
       .filter(hasColumn)
     this.#fields = all.filter((field) => hasColumn(qualified(field)))
+    this.#isChosen = shape.columns.map((column) => shape.key.includes(column.name) || hasColumn(qualified(column)))
     this.#keyFields = shape.key.map((name) => {
       const field = converted.get(name)
       if (field) return field
@@ -85,6 +88,12 @@ export class TableFormat {
     this.#topic = name
     this.#keySchema = shape.key.length > 0 ? struct('Key', this.#keyFields, false) : null
     this.#valueSchema = envelopeSchema(`${name}.Envelope`, struct('Value', this.#fields, true))
+  }
+
+  /** Returns a change for a dead letter. It has null instead of the values of excluded columns. */
+  withoutExcluded(change: RowChange): RowChange {
+    const chosen = (row: Tuple | null) => row?.map((text, index) => (this.#isChosen[index] ? text : null)) ?? null
+    return { ...change, before: chosen(change.before), after: chosen(change.after) }
   }
 
   /** Returns true if the row has a NULL in a column that the catalog now declares NOT NULL. */

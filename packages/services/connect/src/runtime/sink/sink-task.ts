@@ -99,17 +99,21 @@ export class SinkTask {
   }
 
   async #assign(partitions: readonly AssignedPartition[], writer: SinkWriter, isFirst: boolean): Promise<void> {
-    const { kafka, context } = this.#parts
+    const { kafka, context, stored } = this.#parts
     const committed = await this.#commits.load(partitions)
     const ofTarget = await writer.assign(partitions, committed)
     const known = [...ofTarget, ...without(committed, ofTarget)]
-    // A partition that appears while the task runs has only new records.
+    // `latest` applies only to a topic that is new to the connector when it starts. Otherwise a partition without an
+    // offset was added or created again in the meantime, and all of its records are new.
     const isLatest = isFirst && context.config.optional('consumer.override.auto.offset.reset') === 'latest'
-    const fresh = await retry(kafka, () =>
-      offsetsAt(kafka.cluster, without(partitions, known), isLatest ? logPlace.latest : logPlace.earliest, {
-        readCommitted: true
-      })
-    )
+    const unknown = without(partitions, known)
+    const atEnd = isLatest ? unknown.filter(({ topic }) => !stored.topics.includes(topic)) : []
+    const offsetsOf = (places: readonly AssignedPartition[], time: number) =>
+      retry(kafka, () => offsetsAt(kafka.cluster, places, time, { readCommitted: true }))
+    const fresh = [
+      ...(await offsetsOf(atEnd, logPlace.latest)),
+      ...(await offsetsOf(without(unknown, atEnd), logPlace.earliest))
+    ]
     const starts = [...known, ...fresh].map(({ topic, partition, offset }) => ({ topic, partition, offset }))
     this.#consumer.assign(starts)
     // This write fails if a successor has started, so the target never stores a position that is out of date.
