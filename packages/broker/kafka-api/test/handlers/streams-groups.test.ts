@@ -137,6 +137,20 @@ describe('with an authorizer', () => {
     }
   )
 
+  test('a group is visible although its description omits the prefix of a repartition topic', async () => {
+    const { harness, describeGroup } = await secured('in', 'g-words')
+    const repartitioning = topologyOf(
+      { sourceTopics: ['in'], repartitionSinkTopics: ['g-words'] },
+      { repartitionSourceTopics: [internalTopic('g-words')] }
+    )
+    await harness.call(StreamsGroupHeartbeatApi, 1, new StreamsThread('m', { topology: repartitioning }).joinRequest())
+    const nodes = [{ name: 'sink', nodeType: 3, sourceTopics: [], sinkTopic: 'words', stores: [], successors: [] }]
+    const topologyDescription = { subtopologies: [{ subtopologyId: '0', nodes }], globalStores: [] }
+    const update = { groupId: 'g', memberId: 'm', topologyEpoch: 0, topologyDescription }
+    await harness.call(StreamsGroupTopologyDescriptionUpdateApi, 0, update)
+    expect(await describeGroup()).toMatchObject({ errorCode: ErrorCode.NONE, topologyDescription })
+  })
+
   test('a group is hidden from a client that may not describe a topic of its topology or of its description', async () => {
     const { harness, join, describeGroup } = await secured('in', 'log')
     await join()

@@ -476,7 +476,7 @@ export const questions: Readonly<Record<string, Question>> = {
   StreamsGroupDescribe: {
     ask: () => ({ groupIds: ['streams'], includeAuthorizedOperations: true, includeTopologyDescription: true }),
     // Classic members cannot join a streams group.
-    empty: ['groups.members.isClassic']
+    empty: ['groups.members.isClassic', 'groups.notReadyReason']
   },
   StreamsGroupTopologyDescriptionUpdate: { ask: () => descriptionUpdate },
   AddRaftVoter: {

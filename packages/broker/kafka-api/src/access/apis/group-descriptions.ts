@@ -86,15 +86,19 @@ function assignedTopics({ members }: AssignedGroup): readonly string[] {
 }
 
 /** The description also names output topics and the topics of global stores, which the topology omits. */
-function topicsOfTopology({ topology, topologyDescription: description }: DescribedGroupInput): readonly string[] {
+function topicsOfTopology({
+  groupId,
+  topology,
+  topologyDescription: description
+}: DescribedGroupInput): readonly string[] {
   const nodes = [
     ...(description?.subtopologies.flatMap(({ nodes }) => nodes) ?? []),
     ...(description?.globalStores.map(({ source }) => source) ?? [])
   ]
-  return [
-    ...topicsOfSubtopologies(topology?.subtopologies ?? []),
-    ...nodes.flatMap(({ sourceTopics, sinkTopic }) => [...sourceTopics, ...(sinkTopic ? [sinkTopic] : [])])
-  ]
+  const known = new Set(topicsOfSubtopologies(topology?.subtopologies ?? []))
+  const described = nodes.flatMap(({ sourceTopics, sinkTopic }) => [...sourceTopics, ...(sinkTopic ? [sinkTopic] : [])])
+  // A description names repartition topics without the prefix that the client adds to them.
+  return [...known, ...described.filter((name) => !known.has(`${groupId}-${name}`))]
 }
 
 const hiddenTopics = {

@@ -3,14 +3,14 @@ import { type Subtopology, summarize } from './topology.ts'
 
 /**
  * Updates `sizes` so that each repartition topic has the partition count of its copartition group. Returns an error
- * message if the topics of a group cannot have the same count. `sizeOf` returns a topic's actual count if the topic
- * exists, and otherwise its entry in `sizes`.
+ * message if the topics of a group cannot have the same count.
  */
 export function copartition(
   subtopologies: readonly Subtopology[],
   sizes: Map<string, number>,
-  sizeOf: (topic: string) => number
+  existingSize: (topic: string) => number | undefined
 ): string | undefined {
+  const sizeOf = (name: string): number => existingSize(name) ?? sizes.get(name)!
   const fixed = new Set(
     subtopologies.flatMap(({ repartitionSourceTopics }) =>
       repartitionSourceTopics.filter(({ partitions }) => partitions !== 0).map(({ name }) => name)
@@ -29,7 +29,9 @@ export function copartition(
         ...group.sourceTopics.map((index) => sourceTopics[index]!),
         ...repartitioned.filter((name) => fixed.has(name))
       ]
-      const size = first === undefined ? (commonFixedSize ?? largest(repartitioned.map(sizeOf))) : sizeOf(first)
+      // The classic protocol does not apply a fixed size from outside, and the topics that it created must stay valid.
+      const fromOutside = repartitioned.every((name) => existingSize(name) !== undefined) ? undefined : commonFixedSize
+      const size = first === undefined ? (fromOutside ?? largest(repartitioned.map(sizeOf))) : sizeOf(first)
       const differing = others.filter((name) => sizeOf(name) !== size)
       if (differing.length > 0) {
         const counts = summarize([first!, ...differing].map((name) => `${name} has ${sizeOf(name)}`))

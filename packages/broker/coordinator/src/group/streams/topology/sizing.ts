@@ -46,7 +46,7 @@ export function sizeTopology(topology: Topology, topics: Pick<TopicsView, 'byNam
 
   const sizes = repartitionSizes(ordered, (name) => existingSize(name)!)
   const sizeOf = (name: string): number => existingSize(name) ?? sizes.get(name)!
-  const conflict = copartition(ordered, sizes, sizeOf)
+  const conflict = copartition(ordered, sizes, existingSize)
   if (conflict !== undefined) return unsized(INCORRECTLY_PARTITIONED_TOPICS, conflict)
 
   const subtopologies = new Map<string, SizedSubtopology>()

@@ -119,6 +119,11 @@ describe('copartitioning', () => {
     expect(counts(joinOfRepartitions(0, 0, fixed('x', 9), fixed('y', 1)), { a: 2, b: 6 })).toMatchObject({ left: 6 })
   })
 
+  test('accepts joined topics that the classic protocol has sized without a fixed size from outside', () => {
+    const topology = joinOfRepartitions(0, 0, { repartitionSourceTopics: [topicInfo('x', { partitions: 9 })] })
+    expect(size(topology, { a: 2, b: 6, left: 6, right: 6, x: 9 }).problem).toBeUndefined()
+  })
+
   test.each<[string, Topology, string]>([
     ['two sources', topologyOf({ sourceTopics: ['a', 'b'], ...joining([0, 1], []) }), 'a has 2, b has 6'],
     ['a source and a fixed size', joinWithSource(4), 'b has 6, r has 4'],
