@@ -150,8 +150,11 @@ test('doctor and the console report a lost quorum and treat the partition state 
     'under-min-isr'
   ])
   expect(JSON.stringify(checks)).not.toContain('advertised.listeners')
-  const { topics } = await get<TopicList>('/console/api/topics')
-  expect(topics.find(({ name }) => name === 'single')).toMatchObject({ health: 'offline' })
+  // The list of topics has its own cache of the brokers that do not respond.
+  await until('the list shows the topic as offline', async () => {
+    const { topics } = await get<TopicList>('/console/api/topics')
+    return topics.find(({ name }) => name === 'single')?.health === 'offline'
+  })
   expect(incomplete(checks)).toContain('partitions')
   // A graceful shutdown would wait for a controller.
   await killBroker(cluster, 1)
