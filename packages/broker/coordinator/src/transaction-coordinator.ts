@@ -37,6 +37,8 @@ import { TransactionCore } from './transaction/transaction-core.ts'
 import { transactionCoordinatorMetrics } from './transaction/transaction-metrics.ts'
 import { createTransactionObserver } from './transaction/transaction-observer.ts'
 
+const UNKNOWN_PRODUCER: number = ErrorCode.INVALID_PRODUCER_ID_MAPPING
+
 interface TransactionCoordinatorOptions extends TopicLayout, RuntimePorts {
   readonly settings: TransactionSettings
   /** Returns an unused producer id. Rejects if the controller cannot be reached. */
@@ -161,7 +163,8 @@ export class TransactionCoordinator {
   addPartitions(request: AddPartitions): Promise<number> {
     return this.submit<number>(request.transactionalId, {
       input: (requestId) => ({ type: 'add-partitions', requestId, ...request }),
-      failure: (errorCode) => errorCode
+      failure: (errorCode) => errorCode,
+      isUnknownProducer: (errorCode) => errorCode === UNKNOWN_PRODUCER
     })
   }
 
@@ -172,7 +175,8 @@ export class TransactionCoordinator {
   verifyPartitions(claim: ProducerClaim): Promise<(topic: string, partition: number) => number> {
     return this.submit<(topic: string, partition: number) => number>(claim.transactionalId, {
       input: (requestId) => ({ type: 'verify-partitions', requestId, ...claim }),
-      failure: (errorCode) => () => errorCode
+      failure: (errorCode) => () => errorCode,
+      isUnknownProducer: (codeOf) => codeOf('', 0) === UNKNOWN_PRODUCER
     })
   }
 
@@ -234,7 +238,8 @@ export class TransactionCoordinator {
     const submitOnce = (freshProducerId: number | undefined) =>
       this.submit<ProducerResponse | NeedsProducerId>(transactionalId, {
         input: (requestId) => input(requestId, freshProducerId),
-        failure: producerFailure
+        failure: producerFailure,
+        isUnknownProducer: (response) => response !== NEEDS_PRODUCER_ID && response.errorCode === UNKNOWN_PRODUCER
       })
     const first = await submitOnce(undefined)
     if (first !== NEEDS_PRODUCER_ID) return first
@@ -263,7 +268,7 @@ export class TransactionCoordinator {
 
   private submit<Response>(
     transactionalId: string,
-    request: ShardRequest<TransactionInput, Response>
+    request: ShardRequest<TransactionInput, Response> & { readonly isUnknownProducer?: (response: Response) => boolean }
   ): Promise<Response> {
     if (this.closed) return Promise.resolve(request.failure(ErrorCode.COORDINATOR_NOT_AVAILABLE))
     const rejection = checkTransactionalId(transactionalId)
@@ -276,6 +281,11 @@ export class TransactionCoordinator {
     ) {
       return Promise.resolve(request.failure(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS))
     }
-    return this.runtime.submit(partition, request)
+    const pending = this.runtime.submit(partition, request)
+    if (!this.runtime.mayBeDeposed(partition)) return pending
+    // The new coordinator may have initialized the producer, for which this error would be fatal.
+    return pending.then((response) =>
+      request.isUnknownProducer?.(response) === true ? request.failure(ErrorCode.NOT_COORDINATOR) : response
+    )
   }
 }

@@ -160,6 +160,27 @@ describe('a transaction coordinator', () => {
     }
   })
 
+  test('returns a retriable error for an unknown producer if its disk has just failed an append', async () => {
+    const broker = new Coordination()
+    await broker.lead()
+    const claim = { transactionalId: 't', producerId: 7, producerEpoch: 0 }
+    const errors = async () => [
+      await broker.answer(broker.coordinator.addPartitions({ ...claim, topics, clientVersion })),
+      (await broker.answer(broker.coordinator.verifyPartitions(claim)))('a', 0),
+      (await broker.answer(broker.coordinator.endTransaction({ ...claim, commit: true, clientVersion }))).errorCode
+    ]
+    const init = broker.coordinator.initProducer({ ...claim, timeoutMs: 60_000, producerId: -1, producerEpoch: -1 })
+    await yieldToEventLoop()
+    broker.time.advance(0)
+    broker.log.refuse(ErrorCode.KAFKA_STORAGE_ERROR)
+    await broker.answer(init)
+    broker.time.advance(1000)
+    await broker.settle()
+    expect(await errors()).toEqual(Array(3).fill(ErrorCode.NOT_COORDINATOR))
+    broker.time.advance(30_000)
+    expect(await errors()).toEqual(Array(3).fill(ErrorCode.INVALID_PRODUCER_ID_MAPPING))
+  })
+
   test('returns the appropriate error when it cannot serve requests', async () => {
     const broker = new Coordination()
     expect(await broker.init()).toMatchObject({ errorCode: ErrorCode.NOT_COORDINATOR })

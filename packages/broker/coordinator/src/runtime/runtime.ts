@@ -6,6 +6,8 @@ import { CoordinatorShard, type ShardRequest } from './shard.ts'
 
 const LOAD_RETRY_MS_MIN = 100
 const LOAD_RETRY_MS_MAX = 30_000
+/** This is long enough for clients to refresh their metadata and find the new leader. */
+const DOUBT_MS = 30_000
 const BATCH_BYTES_MAX = 512 * 1024
 const QUEUED_BYTES_MAX = 64 * 1024 * 1024
 
@@ -26,6 +28,8 @@ interface Leadership<Record, Input, Event> {
   shard: CoordinatorShard<Record, Input, Event> | undefined
   retry: Timer | undefined
   failureCount: number
+  /** When an append last made the shard reload, on the monotonic clock. */
+  faultedAtMs: number
 }
 
 /** Like Kafka's CoordinatorRuntime, runs one coordinator for each partition that this broker leads in the topic. */
@@ -45,7 +49,7 @@ export class CoordinatorRuntime<Record, Input, Event> {
     const holds = known?.shard !== undefined || known?.retry !== undefined
     if (leading && holds && known.epoch === epoch) return
     if (known !== undefined) this.unload(known)
-    const leadership = { epoch, shard: undefined, retry: undefined, failureCount: 0 }
+    const leadership = { epoch, shard: undefined, retry: undefined, failureCount: 0, faultedAtMs: -Infinity }
     this.leaderships.set(partition, leadership)
     if (leading) this.load(partition, leadership)
   }
@@ -56,6 +60,15 @@ export class CoordinatorRuntime<Record, Input, Event> {
     const loading = leadership?.retry !== undefined
     const code = loading ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS : ErrorCode.NOT_COORDINATOR
     return Promise.resolve(request.failure(code))
+  }
+
+  /**
+   * Returns whether another broker may already lead the partition. A broker with a full disk hands over its leadership,
+   * but it cannot store the metadata that would tell it so.
+   */
+  mayBeDeposed(partition: number): boolean {
+    const faultedAtMs = this.leaderships.get(partition)?.faultedAtMs ?? -Infinity
+    return this.options.clock.monotonicMs() - faultedAtMs < DOUBT_MS
   }
 
   inject(partition: number, input: Input): void {
@@ -98,6 +111,7 @@ export class CoordinatorRuntime<Record, Input, Event> {
       queuedBytesMax,
       onFault: (errorCode) => {
         logger.warn({ partition, error: errorInfo(errorCode).name }, 'Append failed; reloading the coordinator')
+        leadership.faultedAtMs = this.options.clock.monotonicMs()
         this.loadLater(partition, leadership)
       }
     })
