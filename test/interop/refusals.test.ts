@@ -50,7 +50,7 @@ beforeAll(async () => {
   const settings = settingsFor([...users.values()])
   // Store each broker as soon as it starts, so that the test can stop it even if the other broker fails to start.
   const starts = await Promise.allSettled([
-    startKafkaBroker(settings).then((started) => (broker = started)),
+    startKafkaBroker(settings, [], '4.4').then((started) => (broker = started)),
     startTestCluster({ brokers: 1, settings }).then((started) => (cluster = started))
   ])
   for (const start of starts) if (start.status === 'rejected') throw start.reason
