@@ -15,6 +15,11 @@ const seed = Number(process.env['CONNECT_SEED'] ?? 1)
 const random = seededRandom(seed)
 const brokers = [1, 2, 3]
 const KEYS = 60
+/**
+ * Each fault begins with this many quick transactions, and then the writer slows down. Otherwise, the backlog would grow
+ * without limit on a busy machine, where connectors get little CPU time.
+ */
+const QUICK_WRITES = 50
 const sinks = ['postgres-rows', 'postgres-events', 'mariadb-rows', 'mariadb-events']
 
 let cluster: TestCluster
@@ -152,13 +157,27 @@ async function contents(database: TestDatabase, prefix: string) {
   return { accounts: await rows('accounts'), documents: await rows('documents'), events: events.flat() }
 }
 
+/** Waits until the target equals `expected`, or has not changed for a minute. */
+async function untilCopied(database: TestDatabase, expected: string): Promise<void> {
+  // The query fails until the sink has added the new column.
+  const read = () => contents(database, 'db_src_').then(JSON.stringify, String)
+  for (let before = await read(); before !== expected; before = await read()) {
+    if (await until('the target changes', async () => (await read()) !== before, 60_000).catch(() => false)) continue
+    const statuses = await Promise.all(['source', ...sinks].map(async (name) => (await connect().status(name)).gregor))
+    console.error(`${database.engine} has stopped changing:`, statuses)
+    return
+  }
+}
+
 test(
   'keeps the target tables equal to the source through faults, and writes no row twice',
   async () => {
     const stop = new AbortController()
+    let quickWritesLeft = QUICK_WRITES
     const writing = (async () => {
       // Writes fail while Postgres restarts.
-      while (!stop.signal.aborted) await Promise.all([writeTransaction().catch(() => {}), wait(50)])
+      while (!stop.signal.aborted)
+        await Promise.all([writeTransaction().catch(() => {}), wait(quickWritesLeft-- > 0 ? 50 : 400)])
     })()
     try {
       await Promise.all([postgres, mariadb].map(untilProgress))
@@ -168,6 +187,7 @@ test(
         )
       for (let round = 0; round < rounds; round++) {
         for (const fault of Object.values(faults)) {
+          quickWritesLeft = QUICK_WRITES
           await fault()
           await Promise.all([postgres, mariadb].map(untilProgress))
         }
@@ -179,14 +199,12 @@ test(
     const expected = await contents(postgres, 'src.')
     expect(Math.min(...Object.values(expected).map(({ length }) => length))).toBeGreaterThan(10)
     for (const database of [postgres, mariadb]) {
-      const isEqual = async () => JSON.stringify(await contents(database, 'db_src_')) === JSON.stringify(expected)
-      // After a timeout, the assertion shows the difference.
-      await until('the sinks have caught up', isEqual, 60_000).catch(() => {})
+      await untilCopied(database, JSON.stringify(expected))
       expect(await contents(database, 'db_src_')).toEqual(expected)
     }
     expect(await connect().read('dead')).toEqual([])
     for (const name of sinks)
       expect((await connect().until(name, 'RUNNING')).gregor.details).toMatchObject({ delivery: 'exactly-once' })
   },
-  rounds * 240_000
+  rounds * 420_000
 )

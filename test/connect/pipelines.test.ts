@@ -41,7 +41,7 @@ const databaseSink = (url: string) => ({
 async function expectEventually(read: () => Promise<unknown>, expected: unknown): Promise<void> {
   // After a timeout, the assertion shows the difference.
   const isExpected = async () => JSON.stringify(await read()) === JSON.stringify(expected)
-  await until('the target has caught up', isExpected, 15_000).catch(() => {})
+  await until('the target has caught up', isExpected, 60_000).catch(() => {})
   expect(await read()).toEqual(expected)
 }
 

@@ -135,7 +135,11 @@ test(
     }
     await postgres.query('INSERT INTO items VALUES (-1)')
     const { records, stop } = await followTopics(cluster.bootstrap, [topic])
-    await until('the last change arrives', () => records.get(topic)!.at(-1)?.key === '{"id":-1}', 90_000)
+    // The size of the backlog depends on the machine's load, so the timeout only applies to a stall.
+    while (records.get(topic)!.at(-1)?.key !== '{"id":-1}') {
+      const { length } = records.get(topic)!
+      await until('more changes arrive', () => records.get(topic)!.length > length, 90_000)
+    }
     await stop()
     const received = records.get(topic)!.flatMap(({ value }) => (value === null ? [] : (JSON.parse(value) as Envelope)))
     const history = await postgres.query('SELECT id, change FROM history ORDER BY n')
@@ -144,5 +148,5 @@ test(
       byId(received.map(({ before, after }) => [(after ?? before)!['id'], after?.['version'] ?? 'deleted']))
     ).toEqual(byId(history.map(({ id, change }) => [id, change])))
   },
-  240_000 * ROUNDS
+  420_000 * ROUNDS
 )

@@ -3,6 +3,9 @@ import type { TestCluster } from '../../support/cluster.ts'
 import { http, type HttpOptions, type HttpReply, urlOf } from '../../support/http.ts'
 import { until } from '../../support/until.ts'
 
+/** Connectors run at a low priority, so they can be very slow on a busy machine. This timeout only detects hangs. */
+const WAIT_MS = 60_000
+
 export interface TextRecord {
   readonly partition: number
   readonly offset: number
@@ -45,7 +48,7 @@ export class ConnectClient {
       last = await this.status(name)
       return (typeof wanted === 'string' ? last.connector.state === wanted : wanted(last)) ? last : undefined
     }
-    return until(`connector ${name} reaches its state`, reached, 15_000).catch((cause: unknown) => {
+    return until(`connector ${name} reaches its state`, reached, WAIT_MS).catch((cause: unknown) => {
       throw new Error(`${(cause as Error).message}: ${JSON.stringify(last)}`, { cause })
     })
   }
@@ -74,7 +77,7 @@ export class ConnectClient {
       const records = await this.read(topic)
       return records.length >= count ? records : undefined
     }
-    return until(`${topic} has ${count} records`, enough, 15_000)
+    return until(`${topic} has ${count} records`, enough, WAIT_MS)
   }
 }
 
