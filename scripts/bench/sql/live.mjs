@@ -18,7 +18,8 @@ const parts = { scan, latency, producers, failover }
 export const liveParts = Object.keys(parts)
 
 export async function measureLive(names, sizes) {
-  const cluster = await startCluster({ node: sizes.node })
+  // The paced producers do not follow a change of leader, so the balancer must not move partitions.
+  const cluster = await startCluster({ node: sizes.node, settings: { 'gregor.balance.enable': 'false' } })
   try {
     const bench = { ...sizes, cluster, context: clientContext(cluster) }
     if (names.includes('scan') || names.includes('producers'))
