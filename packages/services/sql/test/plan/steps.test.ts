@@ -113,6 +113,16 @@ test.each([
   await expect(step(0, ['a', 1, 5, 'seven'])).rejects.toThrow('seven')
 })
 
+test.each([
+  "SELECT a.g FROM a JOIN c ON a.k = c.g::INT WHERE c.g <> 'skipped'",
+  "SELECT a.g FROM c JOIN a ON c.g <> 'skipped' AND c.g::INT = a.k",
+  "SELECT a.g FROM a LEFT JOIN c ON a.k = c.g::INT AND c.g <> 'skipped'"
+])('an expression over a table fails in the step of its row, not at each lookup: %s', async (select) => {
+  const { step } = await start('stream', select)
+  expect(await step(0, ['c', 1, 5, '7'], ['c', 2, 5, 'skipped'], ['a', 7, 5, 'found'])).toEqual([['found']])
+  await expect(step(0, ['c', 3, 5, 'seven'])).rejects.toThrow('seven')
+})
+
 test('a plan reads only the columns that the query needs', async () => {
   const select = 'SELECT g, count(*) FROM (SELECT *, v + 1 AS unused FROM a) WHERE k > 0 GROUP BY g'
   const { inputs } = await planQuery(db, { kind: 'view', select }, tables)

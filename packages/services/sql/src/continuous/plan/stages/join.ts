@@ -41,7 +41,14 @@ function lookupJoin(plan: PlanBuilder, sides: Sides): Stage {
     origin: stream.origin && { ...stream.origin, isInOrder: false },
     trackTime: (time, isLate) => (readsOnly(time, left.ids) ? stream.trackTime(time, isLate) : undefined),
     emit: (needed) => {
-      const { snapshot } = right.stage.emit(columnsOf(right, sides, needed))
+      const columns = columnsOf(right, sides, needed)
+      const { snapshot, rows: changes } = right.stage.emit(columns)
+      // A stored row whose side of a comparison fails would make the lookup fail for every record of the stream.
+      plan.check(
+        `(FROM ${changes} WHERE NOT __old)`,
+        columns,
+        sides.comparisons.map((comparison) => comparison.right)
+      )
       const { rows } = stream.emit(columnsOf(left, sides, needed))
       plan.shapes.add('join with a table')
       return appended(joinSql(sides, rows, snapshot))
