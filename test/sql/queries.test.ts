@@ -39,6 +39,14 @@ describe('tables', () => {
     expect(end).toMatchObject({ rows: 2, recordsRead: 30_000, badRecords: 0, warnings: [] })
   })
 
+  test('the newest records determine the columns even if the records are large', async () => {
+    const note = 'x'.repeat(10_000)
+    const values = Array.from({ length: 1000 }, (_, id) => (id < 995 ? { id, note } : { id, note, added: true }))
+    await fillTopic(cluster, 'large', [])
+    await produce(cluster, 'large', jsonValues(...values), 50)
+    expect(await rows('SELECT count(added) FROM large')).toEqual([[5]])
+  })
+
   test('a large result keeps its order', async () => {
     expect((await rows('SELECT id FROM bids ORDER BY id DESC')).flat()).toEqual(
       Array.from({ length: 30_000 }, (_, at) => 29_999 - at)

@@ -4,6 +4,8 @@ import { skimBatch } from './decode/record-decoder.ts'
 import { schemaHeaderNames } from './decode/schema-decoder.ts'
 
 const SAMPLE_BYTES_MAX = 4 << 20
+/** This many records of each partition are read first, so that older large records cannot crowd them out. */
+const NEWEST_RECORDS = 8
 const FETCH_BYTES_MAX = 256 << 10
 /** The sample stops growing after this many bytes were fetched, even if they contained only tombstones. */
 const SEARCH_BYTES_MAX = 64 << 20
@@ -44,8 +46,9 @@ export async function sampleValues(
   const sample: (SampledValue & Omit<FetchPosition, 'topic'>)[] = []
   let [keptBytes, fetchedBytes] = [0, 0]
   let unread = ranges.filter(({ start, end }) => start < end)
-  for (let factor = 1; unread.length > 0 && sample.length < count; factor *= 4) {
-    const span = Math.ceil((count - sample.length) / unread.length) * factor
+  for (let round = 0; unread.length > 0 && sample.length < count; round++) {
+    const share = Math.ceil((count - sample.length) / unread.length)
+    const span = round === 0 ? Math.min(share, NEWEST_RECORDS) : share * 4 ** (round - 1)
     const ends = new Map(unread.map(({ partition, end }) => [partition, end]))
     const starts = unread.map((range) => ({ ...range, offset: Math.max(range.start, range.end - span) }))
     const options = { readCommitted: true, fetchBytesMax: FETCH_BYTES_MAX }
