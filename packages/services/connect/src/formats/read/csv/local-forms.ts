@@ -45,7 +45,12 @@ export function decimalColumns({ separator, mark, columns, rows }: TextSample): 
   if (mark === 'point') return new Map()
   // A column with only whole numbers in the sample can have fractions later. Only its cells with a comma are rewritten,
   // because a cell such as 1.234 may be a code.
-  return new Map(numeric.map(({ index, example }) => [index, rewriter(example === undefined ? /,/ : /\D/)]))
+  const rewriters = numeric.map(({ index, example }) => [index, rewriter(example === undefined ? /,/ : /\D/)] as const)
+  // Numbers can also appear in a column that is empty in the sample, or that has placeholders such as n/a.
+  const mixed = columns.filter(
+    ({ index }) => rows.every((row) => !row[index]) || rows.some((row) => cents.test(row[index] ?? ''))
+  )
+  return new Map([...mixed.map(({ index }) => [index, rewriter(cents)] as const), ...rewriters])
 }
 
 const rewriter = (needsChange: RegExp) => (cell: string) => {
