@@ -41,6 +41,12 @@ async function setAcl(path: '/acls' | '/acls/remove', user: string, acl: object)
   const { status } = await request('admin', `POST /admin/v1${path}`, { acls: [{ principal: `User:${user}`, ...acl }] })
   expect(status).toBe(200)
 }
+async function validationErrors(config: Record<string, string>): Promise<readonly string[]> {
+  const line = 'PUT /connector-plugins/webhook-sink/config/validate'
+  const { configs } = await clientOf('alice').ok<Validation>(line, { ...config, name: 'checked' })
+  return configs.flatMap(({ value }) => value.errors)
+}
+
 const alter = { operation: 'Alter', resource: 'cluster' }
 
 beforeAll(async () => {
@@ -199,6 +205,23 @@ test("the offsets of a webhook's share group can be read, altered and reset", as
   await alice.ok('DELETE /connectors/hook/offsets')
   expect(await alice.ok('GET /connectors/hook/offsets')).toEqual({ offsets: [] })
   await alice.ok('DELETE /connectors/hook')
+})
+
+test('accepts the URL of a schema registry only if it belongs to this cluster', async () => {
+  const key = 'value.converter.schema.registry.url'
+  const errorsWith = (url: string) => validationErrors({ ...hook, 'value.converter': 'avro', [key]: url })
+  const own = [1, 2].map((broker) => urlOf(cluster, broker))
+  expect(await errorsWith(own.join())).toEqual([])
+  expect(await errorsWith(own[1]!.replace('127.0.0.1', 'localhost'))).toEqual([])
+  for (const url of ['http://registry.invalid:8081', `${own[0]},${hook['webhook.url']}`, 'registry'])
+    expect(await errorsWith(url)).toEqual([expect.stringContaining(`${key} is not an address of this cluster`)])
+})
+
+test("refuses a webhook's dead letter topic if share groups cannot write to it", async () => {
+  const key = 'errors.deadletterqueue.topic.name'
+  expect(await validationErrors({ ...hook, [key]: 'hooks-dlq' })).toEqual([expect.stringContaining('start with dlq.')])
+  const replicas = { 'errors.deadletterqueue.topic.replication.factor': '1' }
+  expect(await validationErrors({ ...hook, ...replicas, [key]: 'dlq.hooks' })).toEqual([])
 })
 
 test("a connector cannot use any broker's admin port", async () => {

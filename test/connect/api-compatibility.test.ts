@@ -93,6 +93,7 @@ async function transcript(url: string, side: string): Promise<unknown[]> {
   }
   const sink = {
     'connector.class': 'FileStreamSink',
+    'tasks.max': 2,
     file: join(directory, 'SIDE.out'),
     topics: 'SIDE-lines',
     'value.converter': STRING_CONVERTER
@@ -143,6 +144,13 @@ async function transcript(url: string, side: string): Promise<unknown[]> {
   await reach('SIDE-in', 'STOPPED', 0)
   await see('PATCH /connectors/SIDE-in/config', { 'tasks.max': null, 'batch.size': '10' })
   await see('PATCH /connectors/SIDE-in/offsets', { offsets: [] })
+  for (const [partition, offset] of [
+    [{ filename: source.file }, { position: 'abc' }],
+    [{ filename: source.file }, { position: -1 }],
+    [{ filename: source.file }, { line: 1 }],
+    [{ file: source.file }, { position: 4 }]
+  ])
+    await see('PATCH /connectors/SIDE-in/offsets', { offsets: [{ partition, offset }] })
   await see('PATCH /connectors/SIDE-in/offsets', {
     offsets: [{ partition: { filename: source.file }, offset: { position: 4 } }]
   })
@@ -154,6 +162,7 @@ async function transcript(url: string, side: string): Promise<unknown[]> {
   await see('GET /connectors/SIDE-in/offsets')
 
   await see('PUT /connectors/SIDE-out/config', sink, withoutTasks)
+  await reach('SIDE-out', 'RUNNING', 2)
   await waitFor('GET /connectors/SIDE-out/offsets', ({ text }) => text.includes('"kafka_offset":2'))
   await see('GET /connectors/SIDE-out/topics')
   await see('PUT /connectors/SIDE-out/stop')

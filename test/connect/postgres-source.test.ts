@@ -447,6 +447,14 @@ describe('validation', () => {
     expect([await slots(), await published()]).toEqual([[], []])
   })
 
+  test('refuses to add a table without a replica identity to a running connector', async () => {
+    await start().streaming()
+    await sql('CREATE TABLE keyless (n int)')
+    expect(await validate({ 'table.include.list': 'public.items,public.keyless' })).toContainEqual(
+      problem('table.include.list', 'public.keyless has no replica identity')
+    )
+  })
+
   test('names the key of a wrong password, database or pattern', async () => {
     expect(await validate({ 'database.password': 'wrong' })).toEqual([
       problem('database.password', 'authentication failed')

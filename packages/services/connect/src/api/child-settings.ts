@@ -26,7 +26,7 @@ export async function childSettings(node: HttpNode, { config, secrets }: Resolve
   return { config, secrets, safety: await safetyOf(node) }
 }
 
-async function safetyOf(node: HttpNode): Promise<SafetySettings> {
+export async function safetyOf(node: HttpNode): Promise<SafetySettings> {
   const { values } = node.config
   const { brokers, quorumMembers } = node.metadata.image
   const known = await otherAdminPorts(node)

@@ -6,6 +6,7 @@ import { restoreSecrets } from '../config/masks.ts'
 import type { Problem } from '../kit/index.ts'
 import { callChild } from './call-child.ts'
 import { resolveOn } from './child-settings.ts'
+import { checkAgainstCluster } from './cluster-checks.ts'
 import type { ResolvedConfig } from './resolve-secrets.ts'
 import { allConnectors, type Connector } from './stored-connectors.ts'
 
@@ -63,7 +64,8 @@ async function conflictOf(request: HttpRequest, resolved: ResolvedConfig): Promi
   return undefined
 }
 
-async function checkLocally({ node }: HttpRequest, given: ConnectorConfig, previous?: Connector): Promise<Validated> {
+async function checkLocally(request: HttpRequest, given: ConnectorConfig, previous?: Connector): Promise<Validated> {
+  const { node } = request
   const restored = restoreSecrets(given, previous?.config.config)
   const resolved = await resolveOn(node, restored.config)
   const earlier = [...restored.problems, ...resolved.problems]
@@ -76,6 +78,8 @@ async function checkLocally({ node }: HttpRequest, given: ConnectorConfig, previ
   const checked = { config: restored.config, resolved, problems, broker: undefined }
   if (problems.some(isError)) return checked
   const { plugin, config } = configOf(resolved.config)
+  const refusals = await checkAgainstCluster(request, plugin, config)
+  if (refusals.length > 0) return { ...checked, problems: [...problems, ...refusals] }
   const wanted = plugin.brokerOf?.(config)
   const broker = wanted === 'here' ? (previous?.broker ?? node.nodeId) : wanted
   if (broker === undefined || node.metadata.image.brokers.has(broker as BrokerId)) return { ...checked, broker }

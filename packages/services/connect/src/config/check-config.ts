@@ -1,5 +1,5 @@
 import { nearestName } from '@gregor/config'
-import { checkConverters, converterTuningKeys, registryUrlProblem } from '../converters/keys.ts'
+import { checkConverters, converterTuningKeys, isRegistryUrlKey } from '../converters/keys.ts'
 import { Config, type ConfigKey, type Plugin, type Problem } from '../kit/index.ts'
 import { checkTransforms } from '../transforms/keys.ts'
 import { checkCommonKeys } from './check-common-keys.ts'
@@ -45,7 +45,8 @@ function unknownKeyProblem(
       ? undefined
       : { key, message: `Gregor supports only ${key}=${fixed}. Remove the key, or run the connector on Kafka Connect.` }
   if (renamed !== undefined) return { key, message: `${key} is an old name. Rename it to ${renamed}.` }
-  if (/^(?:key|value)\.converter\.schema\.registry\.url$/.test(key)) return registryUrlProblem(key)
+  // `checkAgainstCluster` checks the address.
+  if (isRegistryUrlKey(key)) return undefined
   const [, list, alias] = /^(transforms|predicates)\.([^.]+)\./.exec(key) ?? []
   if (list !== undefined && !config.list(list).some((listed) => key.startsWith(`${list}.${listed}.`)))
     return { key, message: `${key} has no effect. Add ${alias} to the key ${list}, or remove this key.` }

@@ -152,10 +152,7 @@ export function converterKeys(plugin: Plugin, given: ReadonlyMap<string, string>
 export const checkConverters = (plugin: Plugin, config: Config): Problem[] =>
   parts.flatMap((part) => checkConverter(plugin, config, `${part}.converter`))
 
-export const registryUrlProblem = (key: string): Problem => ({
-  key,
-  message: `Connectors always use the schema registry of this cluster, with the permissions of their owner. Remove ${key}. If the schemas are in another registry, import them first, because the same id means a different schema there.`
-})
+export const isRegistryUrlKey = (key: string): boolean => /^(?:key|value)\.converter\.schema\.registry\.url$/.test(key)
 
 function checkConverter(plugin: Plugin, config: Config, key: string): Problem[] {
   const name = config.string(key)
@@ -164,8 +161,7 @@ function checkConverter(plugin: Plugin, config: Config, key: string): Problem[] 
     const message = `This connector cannot use the converter ${name}. Choose one of ${kinds.join(', ')}, or run the connector on Kafka Connect.`
     return [{ key, message }]
   }
-  const [url, content] = [`${key}.schema.registry.url`, `${key}.schema.content`]
-  if (config.given.has(url)) return [registryUrlProblem(url)]
+  const content = `${key}.schema.content`
   const schemaContent = kind === 'json' ? config.optional(content) : undefined
   if (!schemaContent) return []
   if (!config.boolean(`${key}.schemas.enable`))

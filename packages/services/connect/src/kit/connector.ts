@@ -29,6 +29,8 @@ interface PluginBase {
   readonly isQueue?: true
   /** Checks combinations of keys, without I/O. */
   readonly check?: (config: Config) => Problem[]
+  /** Throws if a source could not use this offset, which a client wants to store (KIP-875). It is not null. */
+  readonly checkOffset?: (offset: SourceOffset, config: Config) => void
   /**
    * Returns the broker that must run the connector, because it uses a directory that only this broker has.
    * With `here`, the connector stays on the broker that received the request to create it.

@@ -67,7 +67,6 @@ test.each<[Record<string, string>, string | undefined]>([
   [{ 'slot.drop.on.stop': 'true' }, 'only slot.drop.on.stop=false'],
   [{ 'table.whitelist': 'public.a' }, 'Rename it to table.include.list'],
   [{ 'table.include.list': 'public.a,*' }, 'expression: *: Nothing to repeat. To match any text, write .*'],
-  [{ 'value.converter.schema.registry.url': 'a', 'database.port': 'b' }, 'the schema registry of this cluster'],
   [{ 'transforms.unwrap.type': 'ExtractNewRecordState' }, 'Add unwrap to the key transforms'],
   [{ ...unwrap, 'transforms.a.drop.tombstones': 'false' }, 'delete.tombstone.handling.mode=tombstone']
 ])('for a Debezium config with %j, the last error is %s', (changes, message) => {

@@ -19,11 +19,6 @@ test.each([
   ['sink', { 'key.converter': 'com.example.XmlConverter' }, 'key.converter'],
   [
     'sink',
-    { 'key.converter': 'avro', 'key.converter.schema.registry.url': 'http://registry:8081' },
-    'key.converter.schema.registry.url'
-  ],
-  [
-    'sink',
     { 'key.converter': 'json', 'key.converter.schema.content': '{"type":"string"}' },
     'key.converter.schema.content'
   ],

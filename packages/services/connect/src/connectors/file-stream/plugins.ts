@@ -1,4 +1,5 @@
 import type { Config, ConfigKey, Plugin, Problem } from '../../kit/index.ts'
+import { positionIn } from './position.ts'
 
 const group = 'File'
 
@@ -27,7 +28,6 @@ const fileKeys = (use: string): ConfigKey[] => [
 ]
 
 const placement = {
-  isSingleTask: true,
   check: (config: Config): Problem[] =>
     config.given.has('local.broker.id') && config.boolean('local.shared')
       ? [{ key: 'local.broker.id', message: 'Set either local.broker.id or local.shared=true, but not both.' }]
@@ -43,6 +43,11 @@ export const fileStreamPlugins: readonly Plugin[] = [
     ...placement,
     name: 'org.apache.kafka.connect.file.FileStreamSourceConnector',
     type: 'source',
+    isSingleTask: true,
+    checkOffset: ({ partition, offset }) => {
+      if (!Object.hasOwn(partition, 'filename')) throw new Error('The partition needs the field filename.')
+      positionIn(offset ?? {})
+    },
     doc: 'Follows one text file, and writes each line as a record.',
     keys: [
       ...fileKeys('read'),

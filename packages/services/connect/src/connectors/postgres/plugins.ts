@@ -1,5 +1,6 @@
 import type { Plugin } from '../../kit/index.ts'
 import { postgresFixedKeys, postgresKeys, postgresRenamedKeys, postgresTuningKeys } from './keys.ts'
+import { positionOf } from './position.ts'
 import { checkSettings, slotClaimOf } from './settings.ts'
 
 const plugin = (name: string, doc: string, isDebezium: boolean): Plugin => ({
@@ -16,6 +17,10 @@ const plugin = (name: string, doc: string, isDebezium: boolean): Plugin => ({
   isSingleTask: true,
   leavesBehind: 'its replication slot',
   check: checkSettings,
+  checkOffset: (given, config) => {
+    if (positionOf(config, [given]) === undefined)
+      throw new Error(`The partition must be ${JSON.stringify({ server: config.string('topic.prefix') })}.`)
+  },
   load: async () => (await import('./source.ts')).postgresSource
 })
 

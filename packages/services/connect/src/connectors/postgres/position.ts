@@ -45,9 +45,7 @@ export function positionOf(config: Config, offsets: readonly SourceOffset[]): Po
   const integer = (...names: string[]): number => {
     const value = Number(names.map((name) => offset[name]).find((field) => field !== undefined && field !== null))
     if (Number.isSafeInteger(value) && value >= 0) return value
-    throw new Error(
-      `The connector's offset needs an integer in ${names.at(-1)}. Stop the connector and alter its offsets.`
-    )
+    throw new Error(`The connector's offset needs an integer in ${names.at(-1)}.`)
   }
   const { messageType, snapshot, snapshot_tables: tables, snapshot_key: key } = offset
   const operation = String(messageType)

@@ -112,8 +112,7 @@ export async function planTables(database: Database, config: Config): Promise<Ta
       'publication.name',
       `The publication ${publicationNameOf(config)} does not exist. Create it, or change publication.autocreate.mode.`
     )
-  if (!publication && isFiltered && skipped.length > 0)
-    refuse('table.include.list', `Some tables cannot be published. Fix or exclude them. ${abridged(skipped)}.`)
+  if (!publication && isFiltered && skipped.length > 0) problems.push(unpublishable(skipped))
   const unsafe = all.filter((table) => table.isLogged && !table.hasIdentity).map(fullName)
   if (!publication && mode === 'all_tables' && unsafe.length > 0)
     refuse(
@@ -135,6 +134,11 @@ export async function planTables(database: Database, config: Config): Promise<Ta
     problems
   }
 }
+
+export const unpublishable = (skipped: readonly string[]): Problem => ({
+  key: 'table.include.list',
+  message: `Some tables cannot be published. Fix or exclude them. ${abridged(skipped)}.`
+})
 
 /** Creates the publication or brings it up to date. */
 export async function publish(

@@ -2,7 +2,7 @@ import type { Config, ConnectorContext, Problem } from '../../kit/index.ts'
 import { Catalog, type Database, select } from './catalog.ts'
 import { openSession } from './io/session.ts'
 import { keyConflicts } from './key-conflicts.ts'
-import { abridged, planTables, type TablePlan } from './publication.ts'
+import { abridged, planTables, type TablePlan, unpublishable } from './publication.ts'
 import { filterOf, fullName, slotNameOf, unmatchedPatterns } from './settings.ts'
 import { holderText, incompatibleSlot, readSlot } from './slot.ts'
 import { TableFormat } from './table-format.ts'
@@ -108,8 +108,10 @@ function tableProblems(config: Config, { all, tables, skipped, problems: refusal
   const problems = unmatchedPatterns(config, all).map((pattern) =>
     warning(key, `No table matches ${pattern}. Patterns are matched against SCHEMA.TABLE, such as public.orders.`)
   )
+  // A running task only skips such tables, but a config that names them is refused.
+  const isChosen = config.string('publication.autocreate.mode') === 'filtered' && config.given.has(key)
   if (refusals.length === 0 && skipped.length > 0)
-    problems.push(warning(key, `Some tables are not read. ${abridged(skipped)}.`))
+    problems.push(isChosen ? unpublishable(skipped) : warning(key, `Some tables are not read. ${abridged(skipped)}.`))
   else if (tables.length + skipped.length + problems.length === 0)
     problems.push(warning(key, 'None of the existing tables is chosen.'))
   problems.push(...keyConflicts(config, tables).map((message) => warning(key, message)))

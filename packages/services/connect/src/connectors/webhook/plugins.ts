@@ -75,7 +75,6 @@ const keys: readonly ConfigKey[] = [
 const unsupported: Readonly<Record<string, string>> = {
   'topics.regex': 'A share group reads a fixed list of topics. Set topics instead.',
   'consumer.override.auto.offset.reset': "Set share.auto.offset.reset for the connector's group instead.",
-  'errors.deadletterqueue.topic.replication.factor': 'Create the dead letter topic yourself instead.',
   'errors.deadletterqueue.context.headers.enable':
     "Its dead letters always have the share group's `__dlq.errors.*` headers."
 }

@@ -8,6 +8,7 @@ export interface JdbcUrl {
   readonly database: string
   readonly tlsMode: TlsMode
   readonly user: string | undefined
+  readonly password: string | undefined
   /** The Postgres schema of tables whose name has none. */
   readonly schema: string | undefined
   /** The path of a PEM file with trusted certificates. */
@@ -20,8 +21,8 @@ const FORM =
   /^jdbc:(postgresql|mysql|mariadb):\/\/(?:\[([\da-f:.]+)\]|([\w.-]+))(?::(\d{1,5}))?\/([^/?;]+)(?:\?(.*))?$/i
 
 const implemented: Record<Engine, readonly string[]> = {
-  postgres: ['user', 'ssl', 'sslmode', 'sslrootcert', 'currentSchema'],
-  mysql: ['user', 'sslMode', 'useSSL', 'requireSSL', 'verifyServerCertificate', 'serverSslCert']
+  postgres: ['user', 'password', 'ssl', 'sslmode', 'sslrootcert', 'currentSchema'],
+  mysql: ['user', 'password', 'sslMode', 'useSSL', 'requireSSL', 'verifyServerCertificate', 'serverSslCert']
 }
 
 /**
@@ -51,9 +52,6 @@ export function parseJdbcUrl(url: string): JdbcUrl {
   }
   const engine = scheme.toLowerCase() === 'postgresql' ? 'postgres' : 'mysql'
   const parameters = new Map(new URLSearchParams(query))
-  if (parameters.has('password')) {
-    throw new Error('The URL must not have a password parameter. Move it to connection.password.')
-  }
   const ignored = [...parameters.keys()].filter((key) => !implemented[engine].includes(key))
   const unknown = ignored.find((key) => !tuning[engine].test(`${key}=${parameters.get(key)}`))
   if (unknown !== undefined) {
@@ -71,6 +69,7 @@ export function parseJdbcUrl(url: string): JdbcUrl {
     database: decodeURIComponent(database!),
     tlsMode,
     user: parameters.get('user'),
+    password: parameters.get('password'),
     schema: parameters.get('currentSchema'),
     caFile,
     ignored

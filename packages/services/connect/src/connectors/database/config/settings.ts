@@ -49,7 +49,7 @@ export function settingsOf(config: Config, flavor: Flavor): Settings {
     flavor,
     url,
     user: url.user ?? config.optional(named('connection.user')) ?? '',
-    password: config.optional('connection.password'),
+    password: url.password ?? config.optional('connection.password'),
     insertMode: config.string('insert.mode') as Settings['insertMode'],
     keyMode: config.string(named('pk.mode')) as Settings['keyMode'],
     keyFields: config.list(named('pk.fields')),

@@ -1,9 +1,12 @@
 import { constants } from 'node:fs'
+import { Semaphore } from '@gregor/base'
 import type { Sink, SinkContext } from '../../../kit/index.ts'
 import { javaText } from '../../../values/index.ts'
 import { validateFile, withFile } from './file.ts'
 
 const APPEND = constants.O_WRONLY | constants.O_CREAT | constants.O_APPEND
+/** All tasks run in one process. They take turns, because a failed write truncates the file. */
+const oneAtATime = new Semaphore(1)
 
 export const fileStreamSink: Sink = {
   validate: (context) => validateFile(context, 'write'),
@@ -13,7 +16,7 @@ export const fileStreamSink: Sink = {
       assign: async () => [],
       async write({ records, ends }) {
         const text = records.map(({ valueSchema, value }) => `${javaText(valueSchema, value)}\n`).join('')
-        if (text !== '') await append(context, text)
+        if (text !== '') await oneAtATime.run(() => append(context, text))
         return ends
       },
       close: async () => {}

@@ -11,6 +11,7 @@ import {
   type TaskContext
 } from '../../../kit/index.ts'
 import { completeLines } from '../lines.ts'
+import { positionIn } from '../position.ts'
 import { isMissing, validateFile, withFile } from './file.ts'
 
 const POLL_MS = 200
@@ -23,12 +24,8 @@ const valueSchema: Schema = { type: 'string', optional: false }
 export const fileStreamSource: Source = { validate: (context) => validateFile(context, 'read'), read }
 
 function savedPosition(filename: string, offsets: readonly SourceOffset[]): number {
-  const position = offsets.find(({ partition }) => partition['filename'] === filename)?.offset?.['position'] ?? 0
-  if (!/^\d+$/.test(String(position)))
-    throw new Error(
-      `The position in ${filename} must be a non-negative integer. Stop the connector and alter its offsets.`
-    )
-  return Number(position)
+  const offset = offsets.find(({ partition }) => partition['filename'] === filename)?.offset
+  return offset ? positionIn(offset) : 0
 }
 
 async function* read(context: TaskContext, offsets: readonly SourceOffset[]): AsyncGenerator<SourceBatch> {

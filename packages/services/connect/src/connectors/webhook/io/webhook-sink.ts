@@ -37,13 +37,15 @@ async function consume(context: QueueSinkContext): Promise<void> {
   const topics = config.list('topics')
   // Check that the topics exist first, because `setUpQueue` would create a topic whose name is misspelled.
   for (const topic of topics) await kafka.cluster.topic(topic)
+  const replicationFactor = config.number('errors.deadletterqueue.topic.replication.factor')
   await setUpQueue.run(kafka as Session, {
     topics,
     group,
     order: 'key',
     tries: DELIVERY_ATTEMPTS,
     lockMs: LOCK_MS,
-    deadLetters: config.optional('errors.deadletterqueue.topic.name') || `dlq.${group}`
+    deadLetters: config.optional('errors.deadletterqueue.topic.name') || `dlq.${group}`,
+    ...(replicationFactor > 0 && { replicationFactor })
   })
   const stopAtLoss = { set: { 'share.skip.deleted.records': 'false' }, unset: [] }
   await applyConfigs(kafka as Session, { kind: 'group', name: group }, stopAtLoss)

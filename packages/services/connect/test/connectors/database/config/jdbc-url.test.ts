@@ -6,6 +6,10 @@ test('reads the address, with the default port of each database', () => {
   expect(parseJdbcUrl('jdbc:mariadb://[2001:db8::1]/shop')).toMatchObject({ host: '2001:db8::1', port: 3306 })
 })
 
+test('reads and decodes a login in the URL', () => {
+  expect(parseJdbcUrl('jdbc:mysql://db/shop?user=ann&password=a%26b')).toMatchObject({ user: 'ann', password: 'a&b' })
+})
+
 test.each([
   ['postgresql://db/shop', 'prefer'],
   ['postgresql://db/shop?ssl', 'verify-full'],
@@ -23,7 +27,6 @@ test.each([
   ['postgresql://db/shop?socketFactory=hunter2', /socketFactory is not supported/],
   ['mysql://db/shop?allowLoadLocalInfile=true', /allowLoadLocalInfile is not supported/],
   ['mysql://db/shop?serverTimezone=Europe/Berlin', /serverTimezone is not supported/],
-  ['mysql://db/shop?password=hunter2', /connection\.password/],
   ['mysql://db/shop?sslMode=hunter2', /TLS mode/],
   ['postgresql://db/shop?sslrootcert=ca.pem', /verify-ca/],
   ['mysql://user:hunter2@db/shop', /Expected jdbc:/],

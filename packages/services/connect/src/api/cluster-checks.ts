@@ -1,0 +1,44 @@
+import type { HostPort } from '@gregor/base'
+import type { HttpRequest } from '@gregor/http'
+import { isRegistryUrlKey } from '../converters/keys.ts'
+import type { Config, Plugin, Problem } from '../kit/index.ts'
+import { safetyOf } from './child-settings.ts'
+
+const loopbackHosts = new Set(['localhost', '127.0.0.1', '::1'])
+
+/** Checks the keys whose valid values depend on this cluster. */
+export async function checkAgainstCluster(request: HttpRequest, plugin: Plugin, config: Config): Promise<Problem[]> {
+  return [...(plugin.isQueue ? deadLetterProblems(request, config) : []), ...(await registryProblems(request, config))]
+}
+
+/** A share group writes dead letters only to topics with the broker's prefix (KIP-1191). */
+function deadLetterProblems({ node }: HttpRequest, config: Config): Problem[] {
+  const key = 'errors.deadletterqueue.topic.name'
+  const name = config.optional(key)
+  const prefix = node.config.values['errors.deadletterqueue.topic.name.prefix']
+  if (!name || name.startsWith(prefix)) return []
+  return [{ key, message: `The name must start with ${prefix}, because this connector uses a share group.` }]
+}
+
+/** Confluent's converters require the URL, so it is accepted if it names the registry that the connector will use. */
+async function registryProblems({ node, origin }: HttpRequest, config: Config): Promise<Problem[]> {
+  const keys = [...config.given.keys()].filter((key) => isRegistryUrlKey(key))
+  if (keys.length === 0) return []
+  const own = [...addressesIn(origin), ...(await safetyOf(node)).clusterAddresses]
+  const isOwn = (url: string): boolean =>
+    addressesIn(url).some(({ host, port }) => own.some((to) => to.port === port && hostOf(to.host) === hostOf(host)))
+  return keys.flatMap((key) => {
+    const message = `Connectors always use the schema registry of this cluster, but ${key} is not an address of this cluster. Remove the key. If the schemas are in another registry, import them first, because the same id means a different schema there.`
+    return config.list(key).every((url) => isOwn(url)) ? [] : [{ key, message }]
+  })
+}
+
+/** Returns no address if the URL is invalid. */
+function addressesIn(url: string): HostPort[] {
+  if (!/^https?:/i.test(url) || !URL.canParse(url)) return []
+  const { hostname, port, protocol } = new URL(url)
+  return [{ host: hostname.replaceAll(/[[\]]/g, ''), port: Number(port || (protocol === 'https:' ? 443 : 80)) }]
+}
+
+/** In the cluster's addresses, an empty host means the host of this broker. */
+const hostOf = (host: string): string => (loopbackHosts.has(host) ? '' : host.toLowerCase())
