@@ -6,7 +6,7 @@ import { parseJson } from '@gregor/schemas'
 
 import { afterAll, describe, expect, test } from '@jest/globals'
 import { logicalTypes, type Schema, type Value } from '../../packages/services/connect/src/kit/index.ts'
-import { decimalBytes, textDecimalSchema } from '../../packages/services/connect/src/values/index.ts'
+import { decimalBytes, inUtc, textDecimalSchema } from '../../packages/services/connect/src/values/index.ts'
 import { seededRandom } from '../support/seeded-random.ts'
 import { type Content, filesBelow, loadSink, readInPython, runSink } from './support/file-sink.ts'
 
@@ -65,6 +65,7 @@ const columns: Record<string, [Schema, Value, string, string, string?]> = {
   text: [of('string'), 'Grüße 😀', 'string', 'Grüße 😀'],
   bytes: [of('bytes'), Buffer.from([0, 255]), 'binary', "b'\\x00\\xff'"],
   price: [decimal(2, 10), decimalBytes('-0.05', 2)!, 'decimal128(10, 2)', '-0.05'],
+  numeric: [textDecimalSchema({ precision: 10, scale: 2 }, true), '-12.50', 'decimal128(10, 2)', '-12.50'],
   big: [decimal(10), decimalBytes(big, 10)!, 'decimal128(38, 10)', big],
   huge: [decimal(0, 100), decimalBytes('9'.repeat(90), 0)!, 'string', '9'.repeat(90)],
   variable: [variable, [3, decimalBytes('1.250', 3)!], 'string', '1.250'],
@@ -83,6 +84,12 @@ const columns: Record<string, [Schema, Value, string, string, string?]> = {
     1_700_000_000_123_456n,
     'timestamp[us]',
     '2023-11-14 22:13:20.123456'
+  ],
+  utc: [
+    of('int64', { name: 'io.debezium.time.MicroTimestamp', parameters: inUtc }),
+    1_700_000_000_123_456n,
+    'timestamp[us, tz=UTC]',
+    '2023-11-14 22:13:20.123456+00:00'
   ],
   nanos: [
     named('int64', 'io.debezium.time.NanoTimestamp'),
@@ -248,7 +255,12 @@ describe('Parquet and Avro', () => {
   test('write records of alternating schemas with the newest one, and keep removed fields', async () => {
     const required = { optional: false }
     const older = struct(
-      { id: of('int32', required), price: decimal(1, 5), code: of('int32'), removed: of('string', required) },
+      {
+        id: of('int32', required),
+        price: decimal(1, 5),
+        code: of('int32'),
+        removed: of('string', { ...required, default: 'x' })
+      },
       { version: 1 }
     )
     const newer = struct(
@@ -335,9 +347,10 @@ test('decimal strings of different scales share a decimal column, in which NaN i
     valueSchema: struct({ price: textDecimalSchema({ precision, scale }, true) }),
     value: [price]
   })
-  const { parquet } = await readBoth(
+  const { parquet, avro } = await readBoth(
     [row(5, 3, '1.125'), row(5, 3, 'NAN'), row(8, 1, '-1234567.5')],
     ['finite numbers']
   )
   expect(parquet).toEqual({ types: { price: 'decimal128(10, 3)' }, columns: { price: ['1.125', '-1234567.500'] } })
+  expect(avro.columns).toEqual(parquet.columns)
 })

@@ -34,6 +34,13 @@ const temporals = new Map<string | undefined, Temporal>([
 export const temporalOf = (schema: Schema): Temporal | undefined =>
   schema.type === 'int32' || schema.type === 'int64' ? temporals.get(schema.name) : undefined
 
+/** The schema parameters that mark one of Debezium's timestamp types as an instant. Connect's own type has only milliseconds. */
+export const inUtc = { 'gregor.time.zone': 'UTC' } as const
+
+/** Debezium uses its own timestamp types for columns without a time zone. */
+export const isInstant = ({ name, parameters }: Schema): boolean =>
+  name === logicalTypes.timestamp || parameters?.['gregor.time.zone'] === 'UTC'
+
 const padded = (number: number, length = 2): string => String(number).padStart(length, '0')
 
 /** Unlike `Date`, this function covers all years that a database can store. */
@@ -79,8 +86,7 @@ export function temporalText({ kind, nanos }: Temporal, amount: number | bigint,
 /** Returns a function that prints a non-null decimal, date, time or timestamp, or undefined for any other type. */
 export function logicalText(schema: Schema): ((value: Value) => string) | undefined {
   const temporal = temporalOf(schema)
-  // Debezium uses its own timestamp types for columns without a time zone.
-  const zone = schema.name === logicalTypes.timestamp ? 'Z' : ''
+  const zone = isInstant(schema) ? 'Z' : ''
   if (temporal !== undefined) return (value) => temporalText(temporal, value as number | bigint, zone)
   if (schema.name === logicalTypes.decimal && schema.type === 'bytes') {
     const scale = scaleOf(schema)

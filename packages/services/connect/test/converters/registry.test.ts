@@ -192,7 +192,7 @@ describe('Avro', () => {
 
   test.each([
     [AVRO, '1000001'],
-    ['auto', '"1970-01-01T00:00:01.000001"']
+    ['auto', '"1970-01-01T00:00:01.000001Z"']
   ])('reads enums, unions and microseconds with %s', async (name, at) => {
     const { json } = await readWith(name, 'AVRO', event, '{"kind":"B","at":1000001,"either":"x","hash":"ab"}')
     expect(json).toBe(`{"kind":"B","at":${at},"either":{"int":null,"string":"x"},"hash":"YWI="}`)

@@ -1,6 +1,7 @@
 import { isJsonObject, type Json, JsonNumber, type JsonObject, parseJson, type SchemaSource } from '@gregor/schemas'
 import { attempt, AvroReader, type AvroType, decodeNextAvro, encodeAvro, parseAvro } from '@gregor/schemas/engine'
 import { logicalTypes, RecordError, type Schema, type Value } from '../../kit/index.ts'
+import { inUtc } from '../../values/index.ts'
 import { expansionLimit, type FormatOptions, type FormatReader, NoConnectSchema } from '../registry/format.ts'
 import { NAMESPACE, PRECISION, PRECISION_DEFAULT } from './schema.ts'
 
@@ -87,13 +88,13 @@ class AvroMapper {
     if (type.kind === 'union') return this.#union(type)
     const { schema, read } = this.#limited(() => this.#plain(type))
     const { properties } = type
-    const logicalName = (this.#options.isNative ? nativeNames : connectNames)[
-      `${type.kind} ${textOf(properties.get('logicalType'))}`
-    ]
+    const logicalType = `${type.kind} ${textOf(properties.get('logicalType'))}`
+    const logicalName = (this.#options.isNative ? nativeNames : connectNames)[logicalType]
+    const zone = logicalName !== undefined && /^long timestamp-(?:micros|nanos)$/.test(logicalType) ? inUtc : {}
     const ownName = 'name' in type && !type.name.startsWith(`${NAMESPACE}.ConnectDefault`) ? type.name : undefined
     const name = schema.name ?? logicalName ?? textOf(properties.get('connect.name')) ?? ownName
     const [version, doc] = ['connect.version', 'connect.doc'].map((key) => textOf(properties.get(key)))
-    const parameters = { ...schema.parameters, ...parametersOf(properties.get('connect.parameters')) }
+    const parameters = { ...schema.parameters, ...zone, ...parametersOf(properties.get('connect.parameters')) }
     const fallback = fieldDefault ?? properties.get('connect.default')
     const encoded =
       fallback === undefined ? undefined : attempt(() => encodeAvro(type, fallback, { isStandardJson: true }))

@@ -1,5 +1,6 @@
 import type { AvroWriter } from '@gregor/schemas'
 import type { Schema, StructSchema, Value } from '../../kit/index.ts'
+import { unscaledBytes } from '../../values/index.ts'
 import { type Leaf, leafOf } from './leaves.ts'
 import { isGroup } from './merge-schemas.ts'
 
@@ -78,7 +79,6 @@ function unique(wanted: string, taken: Set<string>): string {
 function leafTypeOf(leaf: Leaf): AvroType {
   const { convert = (value) => value } = leaf
   const integer: AvroType['write'] = (output, value) => output.long(convert(value) as number)
-  const bytes: AvroType['write'] = (output, value) => output.bytes(value as Uint8Array)
   switch (leaf.type) {
     case 'boolean':
       return { json: 'boolean', write: (output, value) => output.fixed(Uint8Array.of(Number(value))) }
@@ -95,11 +95,11 @@ function leafTypeOf(leaf: Leaf): AvroType {
     case 'string':
       return { json: 'string', write: (output, value) => output.bytes(Buffer.from(convert(value) as string)) }
     case 'bytes':
-      return { json: 'bytes', write: bytes }
+      return { json: 'bytes', write: (output, value) => output.bytes(value as Uint8Array) }
     case 'decimal':
       return {
         json: { type: 'bytes', logicalType: 'decimal', precision: leaf.precision, scale: leaf.scale },
-        write: bytes
+        write: (output, value) => output.bytes(unscaledBytes(convert(value) as bigint))
       }
     case 'date':
       return { json: { type: 'int', logicalType: 'date' }, write: integer }

@@ -2,6 +2,7 @@ import { logicalTypes, type PrimitiveType, RecordError, type Schema, type Value 
 import {
   decimalBytes,
   type DecimalType,
+  isInstant,
   logicalText,
   plainJson,
   temporalOf,
@@ -40,8 +41,7 @@ export function leafOf(schema: Schema): Leaf | undefined {
     if (temporal.kind === 'date') return { type: 'date' }
     const unit = temporal.nanos === 1n ? 'nanos' : temporal.nanos === 1000n ? 'micros' : 'millis'
     if (temporal.kind === 'time') return { type: 'time', unit }
-    // Debezium uses its own timestamp types for columns without a time zone.
-    return { type: 'timestamp', unit, isUtc: schema.name === logicalTypes.timestamp }
+    return { type: 'timestamp', unit, isUtc: isInstant(schema) }
   }
   // Parquet has neither decimals with a variable scale nor groups without fields.
   if (logicalText(schema) !== undefined || (schema.type === 'struct' && schema.fields.length === 0)) {

@@ -59,7 +59,8 @@ function mergeFields(older: StructSchema, newer: StructSchema): Field[] {
     remaining.delete(name)
     return { name, schema: before === undefined ? nullable(schema) : mergeSchemas(before, schema) }
   })
-  return [...fields, ...[...remaining].map(([name, schema]) => ({ name, schema: nullable(schema) }))]
+  // Newer records do not have a removed field, so they must not get its default.
+  return [...fields, ...Array.from(remaining, ([name, { default: _, ...rest }]) => ({ name, schema: nullable(rest) }))]
 }
 
 const nullable = (schema: Schema): Schema => ({ ...schema, optional: true })

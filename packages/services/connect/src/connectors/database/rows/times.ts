@@ -13,6 +13,9 @@ const DAYS_MAX = 2_932_896n
  * their settings.
  */
 const ISO_START = /^(?:[+-]?\d{4,}[-/]\d\d?[-/]\d|\d{8}(?:T|$)|-?\d+:\d\d|-?infinity$)/
+/** Matches a time that is followed by an offset or by the name of a zone. AM, PM and BC are not zones. */
+const ANY_ZONE = /(?::\d\d|T\d{4,6})(?:\.\d+)? ?(?:[+-]\d|(?![AP]M$|BC$)[A-Z]{2})/i
+const UTC = /(?:Z| ?UTC| ?GMT)$/
 const ZONED = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d)?)(\.\d+)? ?([+-]\d\d)(?::?(\d\d))?$/
 
 /**
@@ -68,12 +71,12 @@ export function fitTemporal(given: string, { kind, scale }: Column, engine: Engi
 
 /** Converts to UTC. Postgres would ignore the offset of a value for a column without a zone, and MariaDB rejects it. */
 function withoutZone(text: string): string {
-  if (text.endsWith('Z')) return text.slice(0, -1)
-  if (!/:\d\d(?:\.\d+)? ?[+-]\d/.test(text)) return text
+  if (UTC.test(text)) return text.replace(UTC, '')
+  if (!ANY_ZONE.test(text)) return text
   const [, date, time, fraction = '', hours, minutes = '00'] = ZONED.exec(text) ?? []
   const millis = Date.parse(`${date}T${time}${hours}:${minutes}`)
   // Date.parse turns February 30 into a day in March.
-  if (Number.isNaN(millis) || !new Date(date!).toISOString().startsWith(date!)) {
+  if (date === undefined || Number.isNaN(millis) || !new Date(date).toISOString().startsWith(date)) {
     throw new RecordError('The column has no time zone, and the value cannot be converted to UTC.')
   }
   return new Date(millis).toISOString().slice(0, -'.000Z'.length) + fraction

@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer'
 import type { SchemaElement } from 'hyparquet'
 import { DEFAULT_PARSERS, parseFloat16 } from 'hyparquet/src/convert.js'
 import { logicalTypes, type PrimitiveType, type Schema, type Value } from '../../../kit/index.ts'
-import { bufferOf, unscaledBytes } from '../../../values/index.ts'
+import { bufferOf, inUtc, unscaledBytes } from '../../../values/index.ts'
 import { UnreadableFile } from '../reader.ts'
 
 export interface LeafType {
@@ -17,11 +17,13 @@ const JULIAN_DAY_OF_EPOCH = 2_440_588n
 const timeNames = {
   TIME: { MILLIS: logicalTypes.time, MICROS: 'io.debezium.time.MicroTime', NANOS: 'io.debezium.time.NanoTime' },
   TIMESTAMP: {
-    MILLIS: logicalTypes.timestamp,
+    MILLIS: 'io.debezium.time.Timestamp',
     MICROS: 'io.debezium.time.MicroTimestamp',
     NANOS: 'io.debezium.time.NanoTimestamp'
   }
 }
+type TimeUnit = keyof typeof timeNames.TIME
+
 const physicalTypes = {
   BOOLEAN: 'boolean',
   INT32: 'int32',
@@ -37,6 +39,12 @@ const leaf = (type: PrimitiveType, convert: LeafType['convert'], name?: string):
   schema: { type, optional: false, ...(name !== undefined && { name, version: 1 }) },
   convert
 })
+
+function timestamp(unit: TimeUnit, isUtc: boolean): LeafType {
+  if (isUtc && unit === 'MILLIS') return leaf('int64', same, logicalTypes.timestamp)
+  const local = leaf('int64', same, timeNames.TIMESTAMP[unit])
+  return isUtc ? { ...local, schema: { ...local.schema, parameters: inUtc } } : local
+}
 
 function decimal(scale: number, precision: number, convert: LeafType['convert']): LeafType {
   const parameters = { scale: String(scale), 'connect.decimal.precision': String(precision) }
@@ -78,7 +86,9 @@ export function leafTypeOf({
   if (annotation === 'FLOAT16') return leaf('float32', (bytes: Uint8Array) => parseFloat16(bytes)!)
   if (annotation === 'DATE') return leaf('int32', same, logicalTypes.date)
   const [kind, unit] = logical && 'unit' in logical ? [logical.type, logical.unit] : annotation.split('_')
-  if (kind === 'TIME' || kind === 'TIMESTAMP') return leaf(physical, same, timeNames[kind][unit as 'MILLIS'])
+  if (kind === 'TIME') return leaf(physical, same, timeNames.TIME[unit as TimeUnit])
+  // A timestamp that has only a converted type is an instant.
+  if (kind === 'TIMESTAMP') return timestamp(unit as TimeUnit, logical?.type !== 'TIMESTAMP' || logical.isAdjustedToUTC)
   const isUnsigned = logical?.type === 'INTEGER' ? !logical.isSigned : kind === 'UINT'
   if (!isUnsigned) return leaf(physical, same)
   if (physical === 'int32') return leaf('int64', (value: number) => value >>> 0)

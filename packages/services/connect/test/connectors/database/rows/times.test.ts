@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
 import type { Column } from '../../../../src/connectors/database/database.ts'
-import { untypedTemporal } from '../../../../src/connectors/database/rows/times.ts'
+import { fitTemporal, untypedTemporal } from '../../../../src/connectors/database/rows/times.ts'
 import { RecordError } from '../../../../src/kit/index.ts'
 
 const [millis, micros] = ['1767323045000', '1767323045000000']
@@ -16,3 +16,16 @@ test.each([
 ])('%s is rejected for the precision %i, because it has the other unit', (text, scale) => {
   expect(() => read(text, scale)).toThrow(RecordError)
 })
+
+const withoutZone = (text: string) => fitTemporal(text, { kind: 'timestamp' } as Column, 'postgres')
+
+test.each([
+  ['2026-01-31 12:00:00+01', '2026-01-31T11:00:00'],
+  ['2026-01-31 12:00:00 UTC', '2026-01-31 12:00:00'],
+  ['2026-01-31 01:00:00 PM', '2026-01-31 01:00:00 PM']
+])('a column without a zone gets %s as %s', (text, stored) => expect(withoutZone(text)).toBe(stored))
+
+test.each(['20260131T120000+0100', '2026-01-31 12:00:00 EST', '2026-01-31 12:00 Europe/Berlin'])(
+  '%s is rejected, because Postgres would ignore its zone',
+  (text) => expect(() => withoutZone(text)).toThrow('cannot be converted to UTC')
+)
