@@ -45,6 +45,14 @@ export function checkGroupConfigs(configs: ReadonlyMap<string, string>, broker: 
     if (least && Number(value) < broker[least]) return wrong(`${name} must not be below ${least} (${broker[least]})`)
     if (most && Number(value) > broker[most]) return wrong(`${name} must not be above ${most} (${broker[most]})`)
   }
+  for (const kind of ['consumer', 'share', 'streams'] as const) {
+    const names = [`${kind}.heartbeat.interval.ms`, `${kind}.session.timeout.ms`] as const
+    if (!names.some((name) => configs.has(name))) continue
+    const [intervalMs, timeoutMs] = names.map((name) =>
+      Number(checked.value.values.get(name) ?? broker[`group.${name}`])
+    )
+    if (intervalMs! >= timeoutMs!) return wrong(`${names[0]} (${intervalMs}) must be below ${names[1]} (${timeoutMs})`)
+  }
   return checked
 }
 

@@ -31,6 +31,17 @@ test.each([
   }
 )
 
+test.each(['consumer', 'share', 'streams'])(
+  'the heartbeat interval of a %s group must be below its session timeout',
+  (kind) => {
+    const broker = { ...defaultBrokerConfig, [`group.${kind}.min.session.timeout.ms`]: 1000 }
+    expect([5000, 5001].map((value) => problemOf(`${kind}.session.timeout.ms`, value, broker))).toEqual([
+      `${kind}.heartbeat.interval.ms (5000) must be below ${kind}.session.timeout.ms (5000)`,
+      undefined
+    ])
+  }
+)
+
 test.each([
   'none',
   'EARLIEST',

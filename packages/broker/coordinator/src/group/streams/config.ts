@@ -4,14 +4,19 @@ import type { GroupContext } from '../context.ts'
 
 export const ASSIGNOR_NAME = 'sticky'
 
+/** Kafka does not store the number of warm-ups. The default is omitted, so that a migrated group does not rebalance. */
+const DEFAULT_WARMUPS = 2
+
 export const streamsConfigOf = ({ cluster, settings }: GroupContext, groupId: string): StreamsGroupConfig =>
   resolveStreamsGroupConfig(cluster.overrides(groupId), cluster.liveSettings?.() ?? settings)
 
 /** The configs whose change requires a new target assignment, under the names that Kafka stores. */
 export function assignmentConfigsOf(config: StreamsGroupConfig): KeyValue[] {
   const tags = config['streams.rack.aware.assignment.tags']
+  const warmups = config['streams.num.warmup.replicas']
   return [
     { key: 'num.standby.replicas', value: String(config['streams.num.standby.replicas']) },
+    ...(warmups === DEFAULT_WARMUPS ? [] : [{ key: 'num.warmup.replicas', value: String(warmups) }]),
     ...(tags.length === 0 ? [] : [{ key: 'rack.aware.assignment.tags', value: tags.join() }])
   ]
 }

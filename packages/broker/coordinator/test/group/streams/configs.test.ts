@@ -76,6 +76,18 @@ describe('defaults and overrides', () => {
     expect(bothWays('num.warmup.replicas', 1, warmups)).toEqual([1, 1])
   })
 
+  test('a running group follows a change of the number of warm-ups', () => {
+    const story = overridden('num.warmup.replicas', 1)
+    for (const name of ['in', 'log']) story.createTopic(name, 6)
+    const [a] = story.start(thread('a'))
+    const b = thread('b')
+    story.enter(b)
+    story.settle(a, b)
+    story.overrides.set('streams.num.warmup.replicas', '0')
+    story.settle(a, b)
+    expect([taskNames(b.request().activeTasks!).length, b.request().warmupTasks]).toEqual([3, []])
+  })
+
   test('group.streams.acceptable.recovery.lag, streams.acceptable.recovery.lag: is sent to the members', () => {
     const lag: Observer = (story) => story.enter(thread('a')).acceptableRecoveryLag
     expect(bothWays('acceptable.recovery.lag', 7, lag)).toEqual([7, 7])
