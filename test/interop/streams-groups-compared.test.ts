@@ -11,6 +11,7 @@ import { compileJava } from '../support/java.ts'
 import { type KafkaBroker, startKafkaBroker } from '../support/kafka-broker.ts'
 import { tryKafkaTool } from '../support/kafka-tools.ts'
 import { fetchOffsets, kafkaClient, withAdmin } from '../support/kafka.ts'
+import { commitsAfterRebalance } from '../support/member-commits.ts'
 import { freePorts } from '../support/ports.ts'
 import { startProgram } from '../support/program.ts'
 import { rawClient } from '../support/raw-client.ts'
@@ -228,6 +229,15 @@ describe('raw heartbeats and describes get the same responses as on Kafka', () =
       await group.beat(a, { memberEpoch, activeTasks: [{ subtopologyId: '0', partitions: [0, 1] }] })
       await group.join('a')
     }))
+
+  test('offset commits after a rebalance, also in a consumer group', async () => {
+    const { onKafka, onGregor } = await onBoth('commits', async ({ bootstrap }) => {
+      const client = await rawClient(Number(bootstrap.split(':')[1]))
+      return commitsAfterRebalance(client, two).finally(() => client.close())
+    })
+    expect(onKafka['rebalanceConsumers: old epoch, kept partition']).toEqual([0, 0, 0])
+    expect(onGregor).toEqual(onKafka)
+  })
 
   test('a static member that leaves and returns', () =>
     expectSameResponses('static', async (group) => {

@@ -260,10 +260,11 @@ export class GroupCoordinator {
    */
   commitTransactionalOffsets(
     request: TxnOffsetCommitRequest,
+    version: number,
     guard: number | undefined
   ): Promise<TxnOffsetCommitResponse> {
     return this.submit<TxnOffsetCommitResponse>(request.groupId, checkOffsetsGroupId(request.groupId), {
-      input: (requestId) => ({ type: 'txn-offset-commit', requestId, request, guard }),
+      input: (requestId) => ({ type: 'txn-offset-commit', requestId, request, version, guard }),
       failure: (errorCode) => commitFailure(request, errorCode)
     })
   }

@@ -53,8 +53,8 @@ describe('transactional offsets in the log', () => {
     const partition = story.coordinator.partitionOf('g')!
     const responses = [
       story.coordinator.commitOffsets(plain(1), 9),
-      story.coordinator.commitTransactionalOffsets(transactional(5), undefined),
-      story.coordinator.commitTransactionalOffsets(transactional(6, 8), undefined),
+      story.coordinator.commitTransactionalOffsets(transactional(5), 5, undefined),
+      story.coordinator.commitTransactionalOffsets(transactional(6, 8), 5, undefined),
       story.coordinator.endTransaction(partition, marker(true)),
       story.coordinator.commitOffsets(plain(9), 9)
     ]
@@ -79,7 +79,7 @@ describe('transactional offsets in the log', () => {
     const story = await CoordinatorStory.leading()
     const partition = story.coordinator.partitionOf('g')!
     await story.answer(story.coordinator.commitOffsets(plain(1), 9))
-    await story.answer(story.coordinator.commitTransactionalOffsets(transactional(5), undefined))
+    await story.answer(story.coordinator.commitTransactionalOffsets(transactional(5), 5, undefined))
     const next = await CoordinatorStory.leading(story.log)
     expect(await fetched(next)).toEqual([[1, 0]])
     expect(await fetched(next, true)).toEqual([[-1, ErrorCode.UNSTABLE_OFFSET_COMMIT]])
@@ -90,7 +90,7 @@ describe('transactional offsets in the log', () => {
 
   test('if the log rejects them, only the producer that sent them gets the error from the log', async () => {
     const story = await CoordinatorStory.leading()
-    const late = story.coordinator.commitTransactionalOffsets(transactional(5), 17)
+    const late = story.coordinator.commitTransactionalOffsets(transactional(5), 5, 17)
     const other = story.coordinator.commitOffsets(plain(9), 9)
     story.time.advance(0)
     story.log.refuse(ErrorCode.INVALID_TXN_STATE)

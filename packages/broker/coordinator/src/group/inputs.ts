@@ -58,6 +58,7 @@ export interface OffsetCommitInput extends RequestInput<'offset-commit', OffsetC
 
 export interface TxnOffsetCommitInput extends RequestInput<'txn-offset-commit', TxnOffsetCommitResponse> {
   readonly request: TxnOffsetCommitRequest
+  readonly version: number
   /** The guard that the log returned during verification. Undefined if the transaction was already open in that log. */
   readonly guard: number | undefined
 }

@@ -16,6 +16,7 @@ function commit(
   const answer = story.ask<TxnOffsetCommitResponse>((requestId) => ({
     type: 'txn-offset-commit',
     requestId,
+    version: 5,
     guard: undefined,
     request: {
       transactionalId: 'tx',

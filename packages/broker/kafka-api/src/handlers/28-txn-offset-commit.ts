@@ -32,7 +32,7 @@ export const TOPIC_IDS_VERSION = 6
  *
  * Version notes:
  * - v2: leader epochs; v3: the producer commits on behalf of a member, which must be current (KIP-447)
- * - v4: TRANSACTION_ABORTABLE; v5: no AddOffsetsToTxn needed (KIP-890); v6: topic ids instead of names
+ * - v4: TRANSACTION_ABORTABLE; v5: no AddOffsetsToTxn needed (KIP-890); v6: topic ids and more group errors (KIP-1319)
  */
 export const txnOffsetCommitHandler = serve(TxnOffsetCommitApi, (ports: Ports) => ({
   handle: (request, { apiVersion }) => commit(ports, request, apiVersion),
@@ -50,7 +50,7 @@ async function commit(
   const { errorCode, guard } = await verify(ports, request, version)
   const committed =
     errorCode === ErrorCode.NONE && topics.known.length > 0
-      ? (await ports.groups.commitTransactionalOffsets({ ...request, topics: topics.known }, guard)).topics
+      ? (await ports.groups.commitTransactionalOffsets({ ...request, topics: topics.known }, version, guard)).topics
       : topics.known.map((topic) => respondToAll(topic, errorCode))
   return { throttleTimeMs: 0, topics: topics.answer(committed) }
 }

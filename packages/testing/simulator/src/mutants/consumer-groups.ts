@@ -3,9 +3,9 @@ import type { Mutant } from './mutant.ts'
 export const consumerGroupMutants: readonly Mutant[] = [
   {
     name: 'consumer-commit-ignores-epoch',
-    in: 'checkCommitOfMember',
-    find: 'return ErrorCode.UNSUPPORTED_VERSION;\n    return memberEpoch === ',
-    replace: 'return ErrorCode.UNSUPPORTED_VERSION;\n    return memberEpoch <= ',
+    in: 'hasValidEpoch',
+    find: 'group.hasOwnedSince(memberId, epoch,',
+    replace: 'group.hasOwnedSince(memberId, memberEpoch,',
     breaks: 'A member can commit with a stale epoch.',
     violates: ['C3']
   },

@@ -28,6 +28,12 @@ export const NEW_ASSIGNMENT: MemberAssignment = {
   pendingRevocation: NO_PARTITIONS
 }
 
+interface Owner {
+  readonly memberId: string
+  /** The member's epoch in the first record that gave it the partition. Compaction can only make this epoch later. */
+  readonly sinceEpoch: number
+}
+
 /**
  * The hard state of one consumer group (KIP-848). Only `replay` changes it.
  *
@@ -44,7 +50,7 @@ export class ConsumerGroup {
   readonly instances: VersionedMap<string, string>
   private readonly value: VersionedMap<number, ConsumerGroupValue>
   private readonly targetEpochs: VersionedMap<number, number>
-  private readonly owners: VersionedMap<string, string>
+  private readonly owners: VersionedMap<string, Owner>
 
   constructor(groupId: string, undoLog: UndoLog) {
     this.groupId = groupId
@@ -99,7 +105,13 @@ export class ConsumerGroup {
 
   /** Returns the member that owns a partition. A member owns a partition until it has finished revoking it. */
   ownerOf(topicId: string, partition: number): string | undefined {
-    return this.owners.get(ownerKey(topicId, partition))
+    return this.owners.get(ownerKey(topicId, partition))?.memberId
+  }
+
+  /** Whether the member has owned the partition without interruption since it had this epoch. */
+  hasOwnedSince(memberId: string, epoch: number, topicId: string, partition: number): boolean {
+    const owner = this.owners.get(ownerKey(topicId, partition))
+    return owner?.memberId === memberId && owner.sinceEpoch <= epoch
   }
 
   /** The group state, taking uncommitted records into account. */
@@ -155,12 +167,14 @@ export class ConsumerGroup {
       const kept = new Map(Array.from(owned, ([topicId, partitions]) => [topicId, new Set(partitions)]))
       for (const [topicId, partition] of partitionsIn(union(before.assigned, before.pendingRevocation))) {
         const key = ownerKey(topicId, partition)
-        if (kept.get(topicId)?.has(partition) !== true && this.owners.get(key) === memberId) this.owners.delete(key)
+        if (kept.get(topicId)?.has(partition) !== true && this.owners.get(key)?.memberId === memberId)
+          this.owners.delete(key)
       }
     }
+    const owner = { memberId, sinceEpoch: Math.max(0, value?.memberEpoch ?? 0) }
     for (const [topicId, partition] of partitionsIn(owned)) {
       const key = ownerKey(topicId, partition)
-      if (this.owners.get(key) !== memberId) this.owners.set(key, memberId)
+      if (this.owners.get(key)?.memberId !== memberId) this.owners.set(key, owner)
     }
   }
 }

@@ -35,7 +35,7 @@ export function commitOffsets(context: GroupContext, { request, requestId, versi
 /**
  * Checks whether the client may commit. A member must use the current generation. After joining, it cannot commit until
  * it has received its assignment. If the group is empty, any client may commit with generation -1. Admin clients and
- * consumers without group management do this. A member of a consumer group (KIP-848) must use its member epoch.
+ * consumers without group management do this. A member of a consumer group (KIP-848) uses a member epoch instead.
  */
 function validateCommit(context: GroupContext, request: OffsetCommitRequest, version: number): ErrorCode {
   const { groupId, memberId, groupInstanceId, generationIdOrMemberEpoch: generation } = request
@@ -46,8 +46,7 @@ function validateCommit(context: GroupContext, request: OffsetCommitRequest, ver
     return isTooOld ? ErrorCode.UNSUPPORTED_VERSION : checkStreamsCommit(streamsGroup, request)
   }
   const consumerGroup = context.state.consumerGroups.get(groupId)
-  if (consumerGroup !== undefined)
-    return checkCommitOfMember(context, consumerGroup, { memberId, memberEpoch: generation, version })
+  if (consumerGroup !== undefined) return checkCommitOfMember(context, consumerGroup, request, version)
   const group = context.state.classicGroups.get(groupId)
   if (generation < 0 && (group === undefined || group.state === GroupStateName.empty)) return ErrorCode.NONE
   if (group === undefined) {

@@ -30,6 +30,34 @@ describe('offsets of a consumer group', () => {
     })).errorCode!
   }
 
+  test('are committed with an older epoch only for a partition that the member has owned since then', () => {
+    const { story, member: a } = withMember()
+    const b = new StoryConsumer('b')
+    const codes = (memberId: string, generationIdOrMemberEpoch: number) =>
+      [0, 1].map((partitionIndex) => {
+        const partitions = [{ partitionIndex, committedOffset: 1, committedLeaderEpoch: -1, committedMetadata: '' }]
+        const topics = [{ name: 't', topicId: ZERO_TOPIC_ID, partitions }]
+        return story.commitError({}, { memberId, generationIdOrMemberEpoch, topics })
+      })
+    const { NONE, STALE_MEMBER_EPOCH: STALE } = ErrorCode
+    b.join(story)
+    for (const member of [a, a, b]) member.beat(story)
+    expect([a.owned, a.epoch, b.owned, b.epoch]).toEqual([['t-0'], 2, ['t-1'], 2])
+    expect([codes('a', 1), codes('b', 1)]).toEqual([
+      [NONE, STALE],
+      [STALE, STALE]
+    ])
+    b.leave(story)
+    a.beat(story)
+    expect([a.owned, a.epoch]).toEqual([['t-0', 't-1'], 3])
+    expect([1, 2, 3, 4].map((epoch) => codes('a', epoch))).toEqual([
+      [NONE, STALE],
+      [NONE, STALE],
+      [NONE, NONE],
+      [STALE, STALE]
+    ])
+  })
+
   test('are committed and fetched with the current member epoch', () => {
     const { story } = withMember()
     expect(commit(story, 'a', 1)).toBe(ErrorCode.NONE)

@@ -24,6 +24,7 @@ function commit(story: StreamsStory, memberId: string, epoch: number, { task = '
   const { response } = story.ask<TxnOffsetCommitResponse>((requestId) => ({
     type: 'txn-offset-commit',
     requestId,
+    version: 5,
     guard: undefined,
     request
   }))

@@ -10,7 +10,7 @@ import { CoordinatorLink } from '../client/coordinator-link.ts'
 import { split } from '../groups/partition-names.ts'
 import { checkCode } from '../history/codes.ts'
 import type { ConsumerGroupHistory } from './consumer-group-history.ts'
-import { commitAs, readAs } from './member-offsets.ts'
+import { commitAs, type MemberIdentity, readAs } from './member-offsets.ts'
 import type { Holder } from './owners.ts'
 
 export interface ConsumerMemberOptions {
@@ -118,9 +118,9 @@ export class ConsumerMember implements Holder {
     const isChosen = (share: number): boolean => (left -= share) < 0
     if (isChosen(STEPS.commit)) return this.#commit()
     if (isChosen(STEPS.read)) return this.#read()
-    if (isChosen(STEPS.staleCommit)) return this.#commit({ memberEpoch: this.#epoch - 1 }, 'its epoch is stale')
+    if (isChosen(STEPS.staleCommit)) return this.#commitInOldEpoch()
     if (isChosen(STEPS.strangerCommit))
-      return this.#commit({ memberId: `${this.#memberId}-stranger` }, 'it is not a member')
+      return this.#commit(() => ({ memberId: `${this.#memberId}-stranger` }), 'it is not a member')
     if (isChosen(STEPS.leave)) return this.#leave(this.#options.instanceId === null ? LEAVING : LEAVING_TEMPORARILY)
     if (isChosen(STEPS.crash)) {
       this.#counts.consumerCrashes++
@@ -216,12 +216,22 @@ export class ConsumerMember implements Holder {
     return this.process.pause()
   }
 
-  /** A commit that uses a different member id or epoch must be rejected. */
-  async #commit(other: { memberId?: string; memberEpoch?: number } = {}, rejectedBecause?: string): Promise<void> {
+  /** A static member's replacement inherits its partitions with epoch 0, so none of its epochs is known to be stale. */
+  #commitInOldEpoch(): Promise<void> {
+    if (this.#options.instanceId !== null) return this.#commit()
+    const { owners } = this.#history
+    return this.#commit(
+      (partition) => ({ memberEpoch: owners.lastEpochOfOthers(partition, this.#memberId, this.#epoch) }),
+      'it did not own the partition in that epoch'
+    )
+  }
+
+  /** `other` replaces the member id or the epoch, so that the commit must be rejected. */
+  async #commit(other?: (partition: string) => Partial<MemberIdentity>, rejectedBecause?: string): Promise<void> {
     const { random } = this.process.world
     const partition = [...this.owned][random.int(Math.max(1, this.owned.size))]
     if (partition === undefined) return this.#heartbeat()
-    const identity = { memberId: this.#memberId, memberEpoch: this.#epoch, ...other }
+    const identity = { memberId: this.#memberId, memberEpoch: this.#epoch, ...other?.(partition) }
     const errorCode = await commitAs(this.#context, { identity, partition, rejectedBecause })
     if (errorCode === ErrorCode.NONE) this.#counts.consumerCommits++
     return this.#afterOffsets(errorCode)

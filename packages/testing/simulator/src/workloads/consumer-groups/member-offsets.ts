@@ -43,7 +43,7 @@ export async function commitAs(
   const { topic, index } = split(partition)
   const commits = history.commits(partition)
   const nodeId = await coordinator.node()
-  const attempt = commits.attempt(memberEpoch, nodeId)
+  const attempt = commits.attempt(memberEpoch, nodeId, memberId)
   const message = {
     groupId: history.groupId,
     generationIdOrMemberEpoch: memberEpoch,

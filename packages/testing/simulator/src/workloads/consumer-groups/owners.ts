@@ -22,6 +22,12 @@ export class Owners {
     this.#violation = violation
   }
 
+  /** Returns the latest epoch before `epoch` in which another member owned the partition, or 0 if there is none. */
+  lastEpochOfOthers(partition: string, owner: string, epoch: number): number {
+    const isForeign = (at: number): boolean => (this.#owners.get(at)?.get(partition) ?? owner) !== owner
+    return Math.max(0, ...[...this.#owners.keys()].filter((at) => at < epoch && isForeign(at)))
+  }
+
   /**
    * Within an epoch, each partition has one owner. A partition is never assigned while another member still owns
    * it, unless there is a chance that the coordinator has removed that member. For a static member, `owner` is the

@@ -3,6 +3,8 @@ import { Violation } from '../../types.ts'
 export interface CommitAttempt {
   readonly offset: number
   readonly generation: number
+  /** Set for a member whose commits stay valid in later generations while it keeps the partition (KIP-1251). */
+  readonly memberId: string | undefined
   /** The coordinator that the request was sent to. */
   readonly nodeId: number
   /** 'unknown' until a response arrives. The response may never arrive. */
@@ -33,8 +35,8 @@ export class Commits {
   }
 
   /** Call this when the request is sent. */
-  attempt(generation: number, nodeId: number): CommitAttempt {
-    const attempt: CommitAttempt = { offset: this.#attempts.length + 1, generation, nodeId, fate: 'unknown' }
+  attempt(generation: number, nodeId: number, memberId?: string): CommitAttempt {
+    const attempt: CommitAttempt = { offset: this.#attempts.length + 1, generation, memberId, nodeId, fate: 'unknown' }
     this.#attempts.push(attempt)
     return attempt
   }
@@ -80,7 +82,8 @@ export class Commits {
     const attempt = this.#attempts[offset - 1]
     if (attempt === undefined || attempt.fate === 'refused') return false
     if (last === undefined || attempt === last || isAfter(attempt, last)) return true
-    return attempt.fate === 'unknown' && attempt.generation >= last.generation
+    const isSameMember = attempt.memberId !== undefined && attempt.memberId === last.memberId
+    return attempt.fate === 'unknown' && (attempt.generation >= last.generation || isSameMember)
   }
 
   #regress(offset: number, last: CommitAttempt | undefined): Violation {
