@@ -56,7 +56,8 @@ export class Source {
     const { topic, wholeValue, envelope, fields = [] } = table
     if (wholeValue !== undefined) throw untranslatable(`the values of ${topic}, which are not JSON objects,`)
     if (envelope !== undefined) throw untranslatable(`the Debezium events of ${topic}`)
-    if (fields.length > 0) throw untranslatable(`the renamed or defaulted field ${fields[0]!.names[0]} of ${topic}`)
+    if (fields.length > 0)
+      throw untranslatable(`the renamed, defaulted or encoded field ${fields[0]!.names[0]} of ${topic}`)
     this.name = name
     this.table = table
     this.role = role

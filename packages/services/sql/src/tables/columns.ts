@@ -1,6 +1,6 @@
 import type { ValueType } from '@gregor/schemas/engine'
 import { type Member, scalar, type SqlType, typeText } from '../engine/types.ts'
-import { type FieldMapping, metadataColumns, type TableDefinition } from './table.ts'
+import { type Encoding, type FieldMapping, metadataColumns, type TableDefinition } from './table.ts'
 
 const DECIMAL_DIGITS_MAX = 38
 /** The name of the only column if the values are not objects. */
@@ -21,6 +21,8 @@ const scalarTypes = {
   timestamp: 'TIMESTAMP',
   any: 'JSON'
 }
+
+export type EncodedType = ValueType & { readonly encoding?: Encoding }
 
 export type ValueColumns = Pick<TableDefinition, 'columns' | 'fields' | 'wholeValue'>
 
@@ -52,8 +54,9 @@ function sqlTypeOf(value: ValueType, path: readonly string[], mappings: FieldMap
         const names = [field.name, ...(field.aliases ?? [])]
         const fallback =
           field.default === undefined || field.default === 'null' ? undefined : { default: field.default }
-        if (name !== field.name || names.length > 1 || fallback)
-          mappings.push({ path: [...path, name], names, ...fallback })
+        const encoding = encodingOf(field.type)
+        if (name !== field.name || names.length > 1 || fallback || encoding)
+          mappings.push({ path: [...path, name], names, ...fallback, ...(encoding && { encoding }) })
         return { name, type: sqlTypeOf(field.type, [...path, name], mappings) }
       })
       return members.length > 0 ? { kind: 'struct', members } : scalar('JSON')
@@ -62,6 +65,9 @@ function sqlTypeOf(value: ValueType, path: readonly string[], mappings: FieldMap
       return scalar(scalarTypes[value.kind])
   }
 }
+
+const encodingOf = (type: EncodedType): Encoding | undefined =>
+  type.kind === 'list' || type.kind === 'map' ? encodingOf(type.element) : type.encoding
 
 /** SQL names ignore case. A field whose name is already taken gets a suffix such as `_1`. */
 export function withUniqueNames<Item extends { readonly name: string }>(

@@ -11,6 +11,7 @@ import {
 import type { ValueType } from '@gregor/schemas/engine'
 import { groupBy } from '@gregor/base'
 import { columnsOf, textColumns, type ValueColumns } from './columns.ts'
+import { typeWithConnectSchema } from './connect-schema.ts'
 import { nonFiniteNames } from './decode/scalar-readers.ts'
 import { isTimestamp } from './decode/times.ts'
 
@@ -30,7 +31,8 @@ export function inferColumns(values: readonly Buffer[]): ValueColumns {
     return json?.ok ? [json.value] : []
   })
   const objects = parsed.filter((json) => isJsonObject(json))
-  if (objects.length > 0 && objects.length >= values.length * OBJECTS_MIN) return columnsOf(objectType(objects, 0))
+  if (objects.length > 0 && objects.length >= values.length * OBJECTS_MIN)
+    return columnsOf(typeWithConnectSchema(objects) ?? objectType(objects, 0))
   return parsed.length > 0 && parsed.length === values.length ? columnsOf(typeOf(parsed, 1)) : textColumns
 }
 

@@ -27,7 +27,15 @@ export interface FieldMapping {
   readonly names: readonly string[]
   /** The JSON value for records that were written before the field was added. */
   readonly default?: string
+  /** For a list or a map, it applies to the elements. */
+  readonly encoding?: Encoding
 }
+
+/**
+ * The forms in which Kafka Connect writes values: a time as a count of units, and a decimal as a string or as its
+ * unscaled value in Base64.
+ */
+export type Encoding = 'days' | 'millis' | 'micros' | 'text' | 'unscaled'
 
 /** Every table has these columns after its own. `SELECT *` leaves them out. */
 export const metadataColumns: readonly Column[] = [

@@ -198,4 +198,46 @@ describe('latestOf', () => {
       { id: null, _key_1: null, _value: null }
     ])
   })
+
+  test("takes the types from Kafka Connect's schema, and reports values that do not fit them", async () => {
+    const numeric = (more = {}) => ({
+      type: 'string',
+      parameters: { '__debezium.source.column.type': 'NUMERIC', ...more }
+    })
+    const time = (name: string) => ({ type: 'int64', name: `io.debezium.time.${name}` })
+    /** For each column: its schema, a value, the value in SQL, and a value that does not fit. */
+    const columns: Record<string, [object, unknown, unknown, unknown]> = {
+      id: [{ type: 'int32', default: 0 }, 1, 1, '1'],
+      price: [
+        numeric({ '__debezium.source.column.length': '10', '__debezium.source.column.scale': '2' }),
+        '-12.50',
+        -12.5,
+        'NAN'
+      ],
+      ratio: [numeric(), '0.125', 0.125, ''],
+      bytes: [
+        { type: 'bytes', name: 'org.apache.kafka.connect.data.Decimal', parameters: { scale: '2' } },
+        '+y4=',
+        -12.34,
+        '?'
+      ],
+      day: [time('Date'), -1, '1969-12-31', 10 ** 9],
+      clock: [time('Time'), 3_600_000, '01:00:00', -1],
+      days: [{ type: 'array', items: time('Date') }, [20_000], ['2024-10-04'], [1.5]],
+      at: [time('MicroTimestamp'), 1_700_000_000_123_456, expect.stringMatching(/^2023-11-14.22:13:20\.123456/), 1e19]
+    }
+    const entries = Object.entries(columns)
+    const rowOf = (index: number) => Object.fromEntries(entries.map(([name, column]) => [name, column[index]]))
+    const struct = (fields: object[]) => ({ type: 'struct', optional: true, fields })
+    const after = { ...struct(entries.map(([field, [schema]]) => ({ ...schema, field }))), field: 'after' }
+    const schema = struct([{ ...after, field: 'before' }, after, { type: 'string', default: 'c', field: 'op' }])
+    const textOf = (row: object) => JSON.stringify({ schema, payload: { before: null, after: row, op: 'c' } })
+    const table = { topic: 't', isCompacted: false, ...infer(textOf(rowOf(1))) }
+    expect(parsed(await load(db, table, [textOf(rowOf(1))]))).toMatchObject([{ _error: null }])
+    const wrong = entries.map(([name, column]) => textOf({ [name]: column[3] }))
+    expect(parsed(await load(db, latestOf(table), [textOf(rowOf(1)), ...wrong]))).toMatchObject([
+      { ...rowOf(2), _error: null },
+      ...entries.map(([name]) => ({ _error: expect.stringContaining(`${name} must be`) }))
+    ])
+  })
 })

@@ -1,4 +1,5 @@
 import type { VectorData } from '../../engine/chunk.ts'
+import type { Encoding } from '../table.ts'
 import type { JsonCursor } from './json-cursor.ts'
 import type { Vector } from './vector.ts'
 
@@ -10,6 +11,8 @@ export interface ColumnPlace {
   readonly type: string
   /** If false, the values are only checked, and may not be stored. */
   readonly isKept: boolean
+  /** Values in this form are accepted in addition to the usual form. */
+  readonly encoding?: Encoding | undefined
 }
 
 /** Converts JSON values to the type of one column, or of one part of a nested column. */

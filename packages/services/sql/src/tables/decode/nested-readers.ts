@@ -13,9 +13,13 @@ export interface ReaderOptions {
   readonly isKept: (column: string) => boolean
 }
 
+const mappingOf = (wanted: readonly string[], { mappings }: ReaderOptions): FieldMapping | undefined =>
+  mappings.find(({ path }) => path.length === wanted.length && path.every((name, index) => name === wanted[index]))
+
 export function readerFor(type: SqlType, path: readonly string[], options: ReaderOptions): ColumnReader {
   const place = { name: path.join('.'), isKept: options.isKept(path[0]!) }
-  if (type.kind === 'scalar') return scalarReader({ ...place, type: type.name })
+  if (type.kind === 'scalar')
+    return scalarReader({ ...place, type: type.name, encoding: mappingOf(path, options)?.encoding })
   if (type.kind === 'struct') return new StructReader(type.members, path, options)
   if (type.kind === 'list')
     return new ListReader({ ...place, type: 'an array' }, readerFor(type.element, path, options))
@@ -99,7 +103,7 @@ export class StructReader extends ColumnReader {
     super({ name: path.join('.') || 'the value', type: 'an object', isKept: true }, new Vector(0))
     const fields = members.map(({ name, type }) => {
       const own = [...path, name]
-      const mapping = options.mappings.find(({ path }) => JSON.stringify(path) === JSON.stringify(own))
+      const mapping = mappingOf(own, options)
       const names = mapping?.names ?? [name]
       const field = fieldOf(names[0]!, readerFor(type, own, options), mapping?.default)
       for (const [index, alias] of names.entries())

@@ -1,10 +1,11 @@
 import { parseDecimal, scaledInteger } from '@gregor/schemas'
 import { type ColumnPlace, ColumnReader } from './column-reader.ts'
 import { type JsonCursor, literals, QUOTE, startsNumber } from './json-cursor.ts'
-import { DAY_MICROS, parseDate, parseTime, parseTimestamp } from './times.ts'
+import { countOf, DAY_MICROS, parseDate, parseTime, parseTimestamp } from './times.ts'
 import { StringVector, Vector } from './vector.ts'
 
 const DIGITS_MAX = 39
+const BASE64 = /^[\w+/-]*={0,2}$/
 
 export function scalarReader(place: ColumnPlace): ColumnReader {
   const [, precision, scale] = /^DECIMAL\((\d+), ?(\d+)\)$/.exec(place.type) ?? []
@@ -83,15 +84,30 @@ class ExactReader extends ColumnReader {
   }
 
   protected convert(cursor: JsonCursor, first: number, row: number): boolean {
-    if (!startsNumber(first)) return false
+    if (!startsNumber(first)) return first === QUOTE && this.#store(row, this.#decode(cursor.text()))
     const start = cursor.at
     const small = cursor.number()
     if (cursor.isSmallInteger && small >= this.#smallMin && small <= this.#smallMax) {
       this.vector.setInteger(row, small)
       return true
     }
-    const { min, max, scale } = this.#range
-    const value = scaledInteger(parseDecimal(cursor.bytes.toString('latin1', start, cursor.at))!, scale, DIGITS_MAX)
+    return this.#store(row, this.#scaled(cursor.bytes.toString('latin1', start, cursor.at)))
+  }
+
+  #decode(text: string): bigint | undefined {
+    const { encoding } = this.place
+    if (encoding === 'text') return this.#scaled(text)
+    const bytes = encoding === 'unscaled' && BASE64.test(text) ? Buffer.from(text, 'base64') : undefined
+    return bytes?.length ? BigInt.asIntN(8 * bytes.length, BigInt(`0x${bytes.toString('hex')}`)) : undefined
+  }
+
+  #scaled(text: string): bigint | undefined {
+    const number = parseDecimal(text)
+    return number && scaledInteger(number, this.#range.scale, DIGITS_MAX)
+  }
+
+  #store(row: number, value: bigint | undefined): boolean {
+    const { min, max } = this.#range
     if (value === undefined || value < min || value > max) return false
     this.vector.setBigInteger(row, value)
     return true
@@ -110,7 +126,8 @@ class FloatReader extends ColumnReader {
       if (!Number.isFinite(vector.width === 4 ? Math.fround(value) : value)) return false
     } else {
       const name = first === QUOTE ? cursor.text() : ''
-      if (!nonFiniteNames.includes(name)) return false
+      const isNumber = this.place.encoding === 'text' && parseDecimal(name) !== undefined
+      if (!isNumber && !nonFiniteNames.includes(name)) return false
       value = Number(name)
     }
     if (vector.width === 4) vector.data.setFloat32(row * 4, value, true)
@@ -134,7 +151,7 @@ class TextReader extends ColumnReader<StringVector> {
 class Base64Reader extends ColumnReader<StringVector> {
   protected convert(cursor: JsonCursor, first: number, row: number): boolean {
     const text = first === QUOTE ? cursor.text() : undefined
-    if (text === undefined || !/^[\w+/-]*={0,2}$/.test(text)) return false
+    if (text === undefined || !BASE64.test(text)) return false
     const bytes = Buffer.from(text, 'base64')
     this.vector.setBytes(row, bytes, 0, bytes.length)
     return true
@@ -162,7 +179,7 @@ class TimeReader extends ColumnReader {
   }
 
   protected convert(cursor: JsonCursor, first: number, row: number): boolean {
-    if (first !== QUOTE) return false
+    if (first !== QUOTE) return this.place.encoding !== undefined && startsNumber(first) && this.#count(cursor, row)
     const start = cursor.skipString()
     // Some JSON writers escape the plus sign.
     const unescaped = cursor.hasEscapes ? Buffer.from(cursor.textFrom(start)) : undefined
@@ -173,5 +190,15 @@ class TimeReader extends ColumnReader {
     else if (Number.isNaN(value)) return false
     else this.vector.setInteger(row, value)
     return true
+  }
+
+  #count(cursor: JsonCursor, row: number): boolean {
+    const { type, encoding } = this.place
+    const start = cursor.at
+    cursor.number()
+    const text = cursor.bytes.toString('latin1', start, cursor.at)
+    const count = /^-?\d{1,19}$/.test(text) ? countOf(type, BigInt(text), encoding === 'millis') : undefined
+    if (count !== undefined) this.vector.setBigInteger(row, count)
+    return count !== undefined
   }
 }

@@ -75,3 +75,20 @@ export function isTimestamp(text: string): boolean {
   const bytes = Buffer.from(text.slice(0, 64))
   return !Number.isNaN(parseTimestamp(bytes, 0, bytes.length))
 }
+
+/**
+ * `max` is about the largest value that DuckDB can print. Debezium writes PostgreSQL's infinite values as counts of at
+ * least `infiniteFrom`, and DuckDB stores them as `infinity`.
+ */
+const dateLimits = { max: 10n ** 8n, infiniteFrom: 2_146_000_000n, infinity: 2n ** 31n - 1n }
+const timestampLimits = { max: 9n * 10n ** 18n, infiniteFrom: 9_223_372n * 10n ** 12n, infinity: 2n ** 63n - 1n }
+
+/** Converts a count of units to the days or microseconds of a DATE, TIME or TIMESTAMP, if it is in range. */
+export function countOf(type: string, given: bigint, isMillis: boolean): bigint | undefined {
+  const count = isMillis ? given * 1000n : given
+  if (type === 'TIME') return count >= 0n && count <= DAY_MICROS ? count : undefined
+  const { max, infiniteFrom, infinity } = type === 'DATE' ? dateLimits : timestampLimits
+  const sign = given < 0n ? -1n : 1n
+  if (sign * given >= infiniteFrom && sign * given <= infinity + 1n) return sign * infinity
+  return sign * count <= max ? count : undefined
+}
