@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { sql } from '../sql/support/sql.ts'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { until } from '../support/until.ts'
 import { ConnectClient } from './support/connect.ts'
@@ -24,8 +25,8 @@ beforeAll(async () => {
   connect = new ConnectClient(cluster)
   await postgres.query(`CREATE USER reader SUPERUSER PASSWORD '${databasePassword}'; CREATE SCHEMA src;
     CREATE TABLE src.orders (id int PRIMARY KEY, price numeric(10,2), cash money, ratio numeric, prices numeric(6,1)[],
-      documents jsonb[], placed timestamptz, last_day date, expires timestamp);
-    INSERT INTO src.orders VALUES
+      documents jsonb[], placed timestamptz, last_day date, expires timestamp, wait interval DEFAULT '-100:00:00.5');
+    INSERT INTO src.orders (id, price, cash, ratio, prices, documents, placed, last_day, expires) VALUES
       (1, -0.01, 12.5, 0.333, '{1.5,NULL}', ARRAY['{"a": 1}'::jsonb], '2024-03-10 02:30:00.000001Z', 'infinity', '-infinity')`)
   await connect.create('source', {
     'connector.class': 'postgres-source',
@@ -73,7 +74,7 @@ test('the database sink creates columns of the same types, with the same values'
   })
   const read = (table: string) =>
     postgres.query(`SELECT pg_typeof(price)::text, (price + cash::numeric + ratio + prices[1])::text, prices::text,
-      documents[1]->>'a', placed::text, last_day::text, expires::text FROM ${table}`)
+      documents[1]->>'a', placed::text, last_day::text, expires::text, wait::text FROM ${table}`)
   await until('the row is copied', () => postgres.query('SELECT 1 FROM db_src_orders').then(String, () => ''))
   expect(await read('db_src_orders')).toEqual(await read('src.orders'))
 })
@@ -86,8 +87,20 @@ test('Parquet has decimal columns', async () => {
   })
 })
 
+test('Avro has the same decimals', async () => {
+  const [file] = await readInPython([await exportAs('avro', 'last_day,expires')])
+  expect(file!.columns).toMatchObject({ price: ['-0.01'], cash: ['12.50'], ratio: ['0.333'] })
+})
+
+test('SQL reads the rows with their types', async () => {
+  await connect.untilRecords(topics, 1)
+  const select = `SELECT (price + cash + prices[1])::VARCHAR, ratio * 2, epoch_us(placed) % 10, last_day::VARCHAR,
+    expires::VARCHAR, _error FROM latest("${topics}")`
+  expect((await sql(cluster, select)).rows).toEqual([['13.99', 0.666, 1, 'infinity', '-infinity', null]])
+})
+
 test('CSV has numbers and times without apostrophes, and names infinite values', async () => {
-  expect(readFileSync(await exportAs('csv', 'prices,documents'), 'utf8').split('\r\n')[1]).toBe(
+  expect(readFileSync(await exportAs('csv', 'prices,documents,wait'), 'utf8').split('\r\n')[1]).toBe(
     '1,-0.01,12.50,0.333,2024-03-10T02:30:00.000001Z,infinity,-infinity'
   )
 })

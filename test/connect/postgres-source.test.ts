@@ -379,6 +379,22 @@ describe('values', () => {
     expect(await run.changes(1)).toEqual(['u 1,__debezium_unavailable_value'])
   })
 
+  test('in a large and unchanged array of floats appear as the bytes of the placeholder', async () => {
+    await sql(`CREATE TABLE embeddings (id int PRIMARY KEY, vector real[]);
+      INSERT INTO embeddings SELECT 1, array_agg(random()) FROM generate_series(1, 1536)`)
+    const run = await start({ 'snapshot.mode': 'no_data' }).streaming()
+    await sql('UPDATE embeddings SET id = 1')
+    expect(await run.changes(1)).toEqual([`u 1,${[...Buffer.from('__debezium_unavailable_value')].join()}`])
+  })
+
+  test('of a deleted row are valid for their types, although Postgres sends only the key', async () => {
+    await sql(`CREATE TABLE users (id int PRIMARY KEY, token uuid NOT NULL, profile jsonb NOT NULL);
+      INSERT INTO users VALUES (1, gen_random_uuid(), '[]')`)
+    const run = await start({ 'snapshot.mode': 'no_data' }).streaming()
+    await sql('DELETE FROM users')
+    expect((await run.changes(1))[0]).toBe('d 1,00000000-0000-0000-0000-000000000000,{}')
+  })
+
   test('that their schema cannot hold are rejected with their column', async () => {
     await sql("CREATE TABLE odd (id int PRIMARY KEY, n numeric, grid int[]); INSERT INTO odd VALUES (1, 'NaN')")
     const run = await start({ 'decimal.handling.mode': 'precise' }, { tolerates: true }).streaming()

@@ -5,6 +5,9 @@ import { FIELD_REFERENCE, parseReference, resolveReference } from './envelope-fi
 import { extract } from './extract.ts'
 import { type Row, structOf, withDefaults } from './structs.ts'
 
+/** The name of a Protobuf message has no package. */
+const ENVELOPE_NAME = /(?:^|\.)Envelope$/
+
 const MODE = 'delete.tombstone.handling.mode'
 const deletedField = { name: '__deleted', schema: { type: 'string', optional: true } } as const
 
@@ -78,7 +81,7 @@ function open(config: Config): Transform {
     const { valueSchema: schema, value } = record
     if (value === null) return mode === 'rewrite-with-tombstone' ? withHeaders(record, tombstoneHeaders) : null
     if (schema === null) return requireNoEnvelope(record)
-    if (schema.type !== 'struct' || !schema.name?.endsWith('.Envelope')) return record
+    if (schema.type !== 'struct' || !ENVELOPE_NAME.test(schema.name ?? '')) return record
     const after = extract({ schema, value }, 'after', false)
     const isDelete = after.value === null
     const state = isDelete ? extract({ schema, value }, 'before', false) : after

@@ -4,8 +4,9 @@ import { framePayload, readPayload, type SchemaType } from '@gregor/schemas'
 import { checkCompatibility, compileCodec } from '@gregor/schemas/engine'
 import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 import { logicalTypes, RecordError, type Schema, type StructSchema, type Value } from '../../src/kit/index.ts'
-import { decimalBytes, plainJson } from '../../src/values/index.ts'
-import { converterOf, FakeRegistry } from '../support/conversion.ts'
+import { openTransforms } from '../../src/transforms/open.ts'
+import { decimalBytes, plainJson, textDecimalSchema } from '../../src/values/index.ts'
+import { configWith, converterOf, FakeRegistry } from '../support/conversion.ts'
 import { DataGenerator } from '../support/generated-data.ts'
 
 const AVRO = 'io.confluent.connect.avro.AvroConverter'
@@ -232,6 +233,19 @@ describe('Protobuf', () => {
     expect((await readWith(PROTOBUF, 'PROTOBUF', text, `${json}}`, 'Event')).json).toBe(
       '{"target_0":{"mail":null,"phone":0},"kind":"A","order_count":null,"at":"2024-01-01T00:00:00.123Z","names":{"-9007199254740993":"x"},"big":0,"note":{"value":""},"price":0.004}'
     )
+  })
+
+  test('keeps the parameters of a field under a short name', async () => {
+    const price = textDecimalSchema({ precision: 10, scale: 2 }, true)
+    const { read } = await roundTrip('protobuf', { ...envelope, fields: [{ name: 'price', schema: price }] }, ['1.50'])
+    expect((read.schema as StructSchema).fields).toEqual([{ name: 'price', schema: price }])
+  })
+
+  test('an envelope that was read back can be unwrapped, although its name has no package', async () => {
+    const { read } = await roundTrip('protobuf', envelope, change)
+    const unwrap = openTransforms(configWith({ transforms: 't', 'transforms.t.type': 'ExtractNewRecordState' }))
+    const state = unwrap({ topic: 'a', keySchema: null, key: null, valueSchema: read.schema, value: read.value })!
+    expect(plainJson(state.valueSchema, state.value)).toBe('{"id":7,"status":null,"total":-12.50}')
   })
 
   test('defines a struct that two fields share once, and keeps the scale of a decimal', async () => {

@@ -4,6 +4,7 @@ import { logicalTypes, type PrimitiveType, RecordError, type Value } from '../..
 import { unscaledBytes } from '../../values/index.ts'
 import { expansionLimit, type FormatOptions, type FormatReader, NoConnectSchema } from '../registry/format.ts'
 import { bigintOf, type Mapped, wellKnown } from './well-known.ts'
+import { PARAMETER } from './schema.ts'
 
 type Decoded = Readonly<Record<string, unknown>>
 type NamedMapped = Mapped & { readonly name: string }
@@ -157,7 +158,11 @@ class ProtoMapper {
     const params = this.#paramsOf(field)
     const { schema, convert } = this.#unnamed(field, params)
     const name = params.get('connect.name')
-    return { schema: name === undefined ? schema : { ...schema, name }, convert }
+    const own = [...params].flatMap(([key, value]) =>
+      key.startsWith(PARAMETER) ? [[key.slice(PARAMETER.length), value] as const] : []
+    )
+    const parameters = own.length === 0 ? {} : { parameters: Object.fromEntries(own) }
+    return { schema: { ...schema, ...(name !== undefined && { name }), ...parameters }, convert }
   }
 
   #unnamed(field: ProtoMessageField, params: ReadonlyMap<string, string>): Mapped {

@@ -2,6 +2,9 @@ import { type Field, logicalTypes, RecordError, type Schema } from '../../kit/in
 import { PRECISION } from '../avro/schema.ts'
 import { type FormatOptions, validName } from '../registry/format.ts'
 
+/** The prefix of the field options that hold a schema's parameters. */
+export const PARAMETER = 'connect.parameters.'
+
 const scalars = {
   int8: 'int32',
   int16: 'int32',
@@ -98,12 +101,20 @@ export class ProtoPrinter {
   #metaOf({ type, name, parameters }: Schema): string {
     // Confluent's converter drops the names of Debezium's types, so a sink would mistake a date for an integer.
     const typeName = this.#options.isNative && name?.startsWith('io.debezium.') ? name : undefined
-    const params =
+    // It also drops their parameters, such as the scale of a decimal string.
+    const own = Object.entries((this.#options.isNative && parameters) || {}).map(
+      ([key, value]) => [PARAMETER + key, value] as const
+    )
+    const params: Record<string, string | undefined> =
       name === logicalTypes.decimal
         ? { precision: parameters?.[PRECISION], scale: parameters?.['scale'] ?? '0' }
-        : { 'connect.type': type === 'int8' || type === 'int16' ? type : undefined, 'connect.name': typeName }
+        : {
+            'connect.type': type === 'int8' || type === 'int16' ? type : undefined,
+            'connect.name': typeName,
+            ...Object.fromEntries(own)
+          }
     const pairs = Object.entries(params).flatMap(([key, value]) =>
-      value === undefined ? [] : `{ key: "${key}", value: ${JSON.stringify(value)} }`
+      value === undefined ? [] : `{ key: ${JSON.stringify(key)}, value: ${JSON.stringify(value)} }`
     )
     if (pairs.length === 0) return ''
     this.#imports.add('confluent/meta.proto')

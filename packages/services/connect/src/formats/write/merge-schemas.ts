@@ -60,7 +60,8 @@ function mergeFields(older: StructSchema, newer: StructSchema): Field[] {
     return { name, schema: before === undefined ? nullable(schema) : mergeSchemas(before, schema) }
   })
   // Newer records do not have a removed field, so they must not get its default.
-  return [...fields, ...Array.from(remaining, ([name, { default: _, ...rest }]) => ({ name, schema: nullable(rest) }))]
+  const removed = Array.from(remaining, ([name, schema]) => ({ name, schema: { ...nullable(schema), default: null } }))
+  return [...fields, ...removed]
 }
 
 const nullable = (schema: Schema): Schema => ({ ...schema, optional: true })

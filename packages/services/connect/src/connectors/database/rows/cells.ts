@@ -3,7 +3,7 @@ import { RecordError, type Schema, type Value } from '../../../kit/index.ts'
 import { bufferOf, fieldOf, isList, isMap, logicalText, plainJson, temporalOf } from '../../../values/index.ts'
 import type { Engine } from '../config/jdbc-url.ts'
 import type { Column } from '../database.ts'
-import { fitTemporal, untypedTemporal } from './times.ts'
+import { fitTemporal, intervalText, untypedTemporal } from './times.ts'
 
 /** Converts a value that is not null to the text that the database reads, or throws a RecordError. */
 export type Encoder = (value: Value) => string
@@ -45,8 +45,9 @@ export function encoderOf(conversion: Conversion): Encoder {
     case 'interval': {
       const isNanos = schema?.name === 'io.debezium.time.NanoDuration'
       const isMicros = schema?.name === 'io.debezium.time.MicroDuration' || (schema === null && isEnvelope)
-      if (isNanos) return (value) => `${BigInt(value as number | bigint) / 1000n} microseconds`
-      return (value) => (isMicros && isNumber(value) ? `${text(value)} microseconds` : text(value))
+      if (isNanos) return (value) => intervalText(BigInt(value as number | bigint) / 1000n)
+      return (value) =>
+        isMicros && isNumber(value) && /^-?\d+$/.test(text(value)) ? intervalText(BigInt(text(value))) : text(value)
     }
     case 'bytes':
       return (value) => bytesOf(schema, value, text).toString('hex')

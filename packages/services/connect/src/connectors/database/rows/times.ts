@@ -46,6 +46,9 @@ export function untypedTemporal(text: string, column: Column, isEnvelope: boolea
   return temporalText({ kind, nanos: isMicros ? MICRO : MILLI }, amount)
 }
 
+/** Before version 15, Postgres reads the number in `3600000000 microseconds` as a 32-bit integer. */
+export const intervalText = (micros: bigint): string => temporalText({ kind: 'time', nanos: MICRO }, micros)
+
 /** Adapts ISO 8601 text to a column, and rejects it if the database would drop a part of it without an error. */
 export function fitTemporal(given: string, { kind, scale }: Column, engine: Engine): string {
   if (!ISO_START.test(given)) throw new RecordError('A date or time must be an ISO 8601 string or an integer.')

@@ -14,6 +14,8 @@ export interface PostgresType {
   readonly element?: PostgresType | undefined
 }
 
+const NIL_UUID = '00000000-0000-0000-0000-000000000000'
+
 const textType = (schema: Schema): ColumnType => ({ schema, parse: (text) => text, zero: '' })
 const debeziumText = (name: string) => textType(named('string', `io.debezium.data.${name}`))
 const int64: ColumnType = { schema: plain('int64'), parse: parseInt64, zero: 0 }
@@ -79,6 +81,11 @@ function knownType(config: Config, { name, modifier, labels, element }: Postgres
       return intervalType(config.string('interval.handling.mode'))
     case 'hstore':
       return hstoreType(config.string('hstore.handling.mode'))
+    case 'json':
+    case 'jsonb':
+    case 'uuid':
+      // Debezium's empty string is not a valid value of these types, so a sink could not store it.
+      return { ...fixedTypes.get(name)!, zero: hasDebeziumSchemas(config) ? '' : name === 'uuid' ? NIL_UUID : '{}' }
     default:
       return fixedTypes.get(name)
   }

@@ -56,7 +56,7 @@ export function placeholderOf(schema: Schema, text: string): Value | undefined {
   if (schema.type === 'bytes' && schema.name !== logicalTypes.decimal) return Buffer.from(text)
   if (schema.type === 'map') return new Map([[text, text]])
   if (schema.type !== 'array') return undefined
-  if (schema.items.type === 'int32' || schema.items.type === 'int64') return [...Buffer.from(text)]
+  if (/^(?:int|float)/.test(schema.items.type)) return [...Buffer.from(text)]
   const item = schema.items.name === 'io.debezium.data.Uuid' ? nameUuid(text) : placeholderOf(schema.items, text)
   return item === undefined ? undefined : [item]
 }
