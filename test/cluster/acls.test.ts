@@ -3,9 +3,15 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals'
+import {
+  ConsumerGroupHeartbeatApi,
+  type ConsumerGroupHeartbeatRequest
+} from '@gregor/protocol/messages/consumer-group-heartbeat'
+import { FindCoordinatorApi } from '@gregor/protocol/messages/find-coordinator'
 import { blocksOf, outputPattern } from '../docs/blocks.ts'
 import { killBroker, type TestCluster, startTestCluster } from '../support/cluster.ts'
 import { kafkaClient } from '../support/kafka.ts'
+import { rawClient } from '../support/raw-client.ts'
 import { run } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
@@ -60,6 +66,32 @@ describe('an ACL', () => {
         }
       })
     )
+
+  test("changes the topics that a consumer group's regular expression matches", async () => {
+    await shell('gregor topics create late --partitions 1 && gregor acls add alice read --topic late')
+    const clients = await Promise.all(cluster.layout.brokers.map(({ kafkaPort }) => rawClient(kafkaPort)))
+    const member = { groupId: 'regex', memberId: 'a', memberEpoch: 0, rebalanceTimeoutMs: 60_000 }
+    let topicPartitions: ConsumerGroupHeartbeatRequest['topicPartitions'] = []
+    /** Sends a heartbeat to every broker, because one of them is the coordinator. */
+    const hasTopics = (count: number) => async () => {
+      for (const client of clients) {
+        await client.request(FindCoordinatorApi, 3, { key: member.groupId, keyType: 0 })
+        const request = { ...member, subscribedTopicRegex: 'lat.', topicPartitions }
+        const { errorCode, memberEpoch, assignment } = await client.request(ConsumerGroupHeartbeatApi, 1, request)
+        if (errorCode !== 0) continue
+        member.memberEpoch = memberEpoch
+        topicPartitions = assignment?.topicPartitions ?? topicPartitions
+      }
+      return member.memberEpoch > 0 && topicPartitions!.length === count
+    }
+    try {
+      await until('the member has joined', hasTopics(0))
+      await shell('gregor acls add ANONYMOUS read --topic late')
+      expect(await until('the topic is assigned', hasTopics(1))).toBe(true)
+    } finally {
+      for (const client of clients) client.close()
+    }
+  })
 
   test('is enforced by all brokers as soon as it is added, survives a controller change, and can be removed', async () => {
     await shell('gregor topics create secrets --partitions 3')

@@ -145,6 +145,11 @@ export class GroupCoordinator {
     this.runtime.onLeadership(partition, leading, epoch)
   }
 
+  /** A regular expression matches only topics that the member may see, so groups resolve theirs again. */
+  onAclsChanged(): void {
+    this.runtime.broadcast(() => ({ type: 'acls-changed' }))
+  }
+
   /** Called when topics are created, deleted or expanded. Groups then check their subscriptions. */
   onTopicsChanged(names: readonly string[]): void {
     const topics = new Set(names)

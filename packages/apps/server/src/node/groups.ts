@@ -11,8 +11,12 @@ export function groupSettings(values: BrokerConfigValues): GroupSettings {
   return { ...values, 'group.consumer.assignors': [...new Set(names)] }
 }
 
-/** Notifies groups only when a topic is created, expanded or deleted. Other partition changes are ignored. */
-export function notifyGroups(groups: GroupCoordinator, { partitions, removedTopics }: MetadataDelta): void {
+/** Notifies groups when ACLs change, and when a topic is created, expanded or deleted, but not of other changes. */
+export function notifyGroups(
+  groups: GroupCoordinator,
+  { partitions, removedTopics, aclsChanged }: MetadataDelta
+): void {
+  if (aclsChanged) groups.onAclsChanged()
   const removed = removedTopics.map(({ name }) => name)
   const changed = new Set(removed)
   for (const { before, after } of partitions) if (before === undefined) changed.add(after.topic)

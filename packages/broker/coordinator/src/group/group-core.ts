@@ -15,7 +15,7 @@ import { onClassicTimer } from './classic/timers.ts'
 import { ConsumerGroup } from './consumer/consumer-group.ts'
 import { describeConsumerGroup } from './consumer/describe.ts'
 import { consumerHeartbeat } from './consumer/heartbeat.ts'
-import { noteChangedTopics } from './consumer/regexes.ts'
+import { noteChangedAcls, noteChangedTopics } from './consumer/regexes.ts'
 import { watchMembers } from './consumer/sessions.ts'
 import { onClassicStepTimer, onConsumerRebalanceTimer, onConsumerSessionTimer } from './consumer/timers.ts'
 import { GroupContext, type GroupCoreOptions, type GroupEffect } from './context.ts'
@@ -227,6 +227,8 @@ function dispatch(context: GroupContext, input: GroupInput): void {
     case 'streams-session-timer':
     case 'streams-rebalance-timer':
       return onStreamsTimer(context, input)
+    case 'acls-changed':
+      return noteChangedAcls(context)
     case 'topics-changed':
       return onTopicsChanged(context, input.topics)
     case 'consumer-session-timer':

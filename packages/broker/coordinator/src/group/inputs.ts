@@ -144,6 +144,7 @@ export type GroupInput =
   | StreamsInput
   | RelocationInput<GroupRecord>
   /** Topics were created, deleted or expanded. This may affect the subscriptions of groups. */
+  | { readonly type: 'acls-changed' }
   | { readonly type: 'topics-changed'; readonly topics: ReadonlySet<string> }
   | { readonly type: 'topics-deleted'; readonly topics: ReadonlySet<string> }
   | { readonly type: 'session-timer'; readonly groupId: string; readonly memberId: string }

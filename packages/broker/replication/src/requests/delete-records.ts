@@ -36,7 +36,9 @@ export class RecordDeleter {
     const { log, partition, leader } = led
     if (!isRetention && (partition.mirror !== undefined || mayBeStalePurge(context, entry)))
       return refused(ErrorCode.POLICY_VIOLATION)
-    if (!log.config['cleanup.policy'].includes('delete')) return refused(ErrorCode.POLICY_VIOLATION)
+    // An empty policy only turns retention off (KIP-1161).
+    const policy = log.config['cleanup.policy']
+    if (policy.includes('compact') && !policy.includes('delete')) return refused(ErrorCode.POLICY_VIOLATION)
     const offset = entry.offset === HIGH_WATERMARK ? log.highWatermark : Offset(entry.offset)
     if (offset < 0 || offset > log.highWatermark) return refused(outOfRangeCode(led))
     try {

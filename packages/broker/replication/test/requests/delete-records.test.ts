@@ -93,6 +93,15 @@ describe('DeleteRecords', () => {
     expect(startsOf(cluster)).toEqual([0, 0, 0])
   })
 
+  test('deletes records from a topic with an empty cleanup policy', async () => {
+    const cluster = await withTen()
+    cluster.setSettings('orders', { 'cleanup.policy': [] })
+    await cluster.settle()
+    deleteRecords(cluster, 5)
+    await cluster.settle()
+    expect(startsOf(cluster)).toEqual([5, 5, 5])
+  })
+
   test('never moves the log start offset back', async () => {
     const cluster = await withTen()
     deleteRecords(cluster, 6)

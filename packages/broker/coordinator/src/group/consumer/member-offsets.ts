@@ -30,7 +30,7 @@ export function checkCommitOfMember(
 
 /**
  * An older epoch is valid for partitions that the member has owned since then (KIP-1251). Otherwise every rebalance
- * would fail the commits and transactions that are under way.
+ * would fail the commits and transactions that are in progress.
  */
 export function hasValidEpoch({ cluster }: GroupContext, group: ConsumerGroup, commit: Commit): boolean {
   const { memberId, generationIdOrMemberEpoch: epoch, topics } = commit

@@ -85,3 +85,9 @@ export function noteChangedTopics({ state }: GroupContext, names: ReadonlySet<st
     if (changedTopics !== undefined) for (const name of names) changedTopics.add(name)
   }
 }
+
+/** Makes each group match its regular expressions against all topics on its next heartbeat. */
+export function noteChangedAcls({ state }: GroupContext): void {
+  state.topicChanges++
+  for (const soft of state.consumerSoftState.values()) soft.changedTopics = undefined
+}

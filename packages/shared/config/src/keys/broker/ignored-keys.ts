@@ -15,7 +15,7 @@ export const ignoredKeys: Readonly<Record<string, ConfigKey>> = Object.fromEntri
   ]),
   ...group('gregor.memory.max.bytes limits the memory for requests.', [['queued.max.request.bytes', 'long', -1]]),
   ...group('startup has no time limit.', [['server.max.startup.time.ms', 'long', 2 ** 63]]),
-  ...group('the regular expressions that groups subscribe to are re-evaluated whenever topics change.', [
+  ...group('the regular expressions that groups subscribe to are re-evaluated whenever topics or ACLs change.', [
     ['group.consumer.regex.refresh.interval.ms', 'int', 600_000]
   ]),
   ...group('a new assignment is computed as soon as it is needed.', [
