@@ -101,6 +101,30 @@ describe('statements', () => {
   )
 
   test.concurrent(
+    'a stream keeps binary keys and infinite times',
+    async () => {
+      const keys = [
+        Buffer.of(0, 0, 0, 200),
+        Buffer.of(0x5c, 0xff),
+        Buffer.of(0, 0, 0, 92),
+        Buffer.from(String.raw`a\x41`)
+      ]
+      await topic(
+        'keyed',
+        keys.map((key) => ({ key, value: { n: 1 } }))
+      )
+      await run(
+        "CREATE STREAM same_keys AS SELECT 'infinity'::TIMESTAMP AS t, '-infinity'::DATE AS d FROM keyed WHERE n = 1"
+      )
+      await expectRows('SELECT count(*) FROM same_keys WHERE isinf(t) AND isinf(d) AND d < t', [4])
+      const place = { topic: 'same_keys', partition: 0, offset: 0 }
+      const { records } = await fetchAt(context.cluster, place, { bytesMax: 1e6, readCommitted: true })
+      expect(Array.from(records, ({ key }) => key)).toEqual(keys)
+    },
+    TIMEOUT_MS
+  )
+
+  test.concurrent(
     'a refused statement names the place, and creates no topic',
     async () => {
       await topic('plain', values({ n: 1 }))

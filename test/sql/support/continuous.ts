@@ -20,7 +20,7 @@ export interface Job {
 
 export interface TestRecord {
   readonly partition?: number
-  readonly key?: string
+  readonly key?: string | Buffer
   /** A string is written as it is, null as a tombstone, and anything else as JSON. */
   readonly value: unknown
 }

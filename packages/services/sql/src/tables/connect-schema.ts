@@ -1,3 +1,4 @@
+import { groupBy } from '@gregor/base'
 import { isJsonArray, isJsonObject, type Json, type JsonObject, printJson } from '@gregor/schemas'
 import type { ValueType } from '@gregor/schemas/engine'
 import type { EncodedType } from './columns.ts'
@@ -39,9 +40,8 @@ export function typeWithConnectSchema(objects: readonly JsonObject[]): ValueType
     object.size === 2 && object.has('payload') ? object.get('schema') : undefined
   )
   if (!schemas.every((schema) => isJsonObject(schema) && schema.has('optional'))) return undefined
-  // Schemas mostly change by gaining fields, so the longest one is the most likely to cover all records.
-  const lengths = schemas.map((schema) => printJson(schema!).length)
-  const payload = typeOf(schemas[lengths.indexOf(Math.max(...lengths))], 0)
+  const distinct = new Map(schemas.map((schema) => [printJson(schema!), schema]))
+  const payload = Array.from(distinct.values(), (schema) => typeOf(schema, 0)).reduce((a, b) => merged(a, b))
   return {
     kind: 'record',
     fields: [
@@ -49,6 +49,27 @@ export function typeWithConnectSchema(objects: readonly JsonObject[]): ValueType
       { name: 'payload', type: payload }
     ]
   }
+}
+
+/** A field whose unit or scale has changed becomes JSON, because its values would be read wrongly with either one. */
+function merged(a: EncodedType, b: EncodedType): EncodedType {
+  if (JSON.stringify(a) === JSON.stringify(b)) return a
+  if (a.kind === 'record' && b.kind === 'record') {
+    const fields = Array.from(
+      groupBy([...a.fields, ...b.fields], ({ name }) => name),
+      ([name, own]) => ({
+        name,
+        type: merged(own[0]!.type, own.at(-1)!.type)
+      })
+    )
+    return { kind: 'record', fields }
+  }
+  if (a.kind === 'decimal' && b.kind === 'decimal' && a.encoding === b.encoding) {
+    const scale = Math.max(a.scale, b.scale)
+    const precision = Math.max(a.precision - a.scale, b.precision - b.scale) + scale
+    if (a.scale === b.scale || a.encoding === 'text') return { ...a, precision, scale }
+  }
+  return { kind: [a, b].every(({ kind }) => kind === 'int32' || kind === 'int64') ? 'int64' : 'any' }
 }
 
 function typeOf(schema: Json | undefined, depth: number): EncodedType {

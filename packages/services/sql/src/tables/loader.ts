@@ -42,6 +42,7 @@ export class RecordLoader {
   async load(fetched: readonly PartitionRecords[]): Promise<{ records: number; badRecords: number; bad: BadRecord[] }> {
     const chunks: Chunk[] = []
     const bad: BadRecord[] = (this.#bad = [])
+    this.#decoder.retryLookups()
     for (const records of fetched) for await (const chunk of this.#decoder.decode(records)) chunks.push(chunk)
     const rest = this.#decoder.flush()
     if (rest !== undefined) chunks.push(rest)

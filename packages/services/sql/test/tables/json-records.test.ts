@@ -199,6 +199,17 @@ describe('latestOf', () => {
     ])
   })
 
+  test('merges different Kafka Connect schemas, and reads a field as JSON if its unit has changed', () => {
+    const textOf = (...fields: object[]) =>
+      JSON.stringify({ schema: { type: 'struct', optional: false, fields }, payload: {} })
+    const at = (name: string) => ({ field: 'at', type: 'int64', name: `io.debezium.time.${name}` })
+    const { columns } = infer(
+      textOf({ field: 'id', type: 'int32' }, at('Timestamp'), { field: 'former', type: 'string' }),
+      textOf({ field: 'id', type: 'int64' }, at('MicroTimestamp'), { field: 'name', type: 'string' })
+    )
+    expect(columns[1]!.type.replaceAll('"', '')).toBe('STRUCT(id BIGINT, at JSON, former VARCHAR, name VARCHAR)')
+  })
+
   test("takes the types from Kafka Connect's schema, and reports values that do not fit them", async () => {
     const numeric = (more = {}) => ({
       type: 'string',

@@ -1,10 +1,12 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { err, ok } from '@gregor/base'
 import { framePayload, type SchemaSource, type SchemaType } from '@gregor/schemas'
 import { compileCodec, valueTypeOf } from '@gregor/schemas/engine'
 import { jsonObjectOf } from '../../src/engine/row-json.ts'
 import { DuckDatabase } from '../../src/io/duckdb.ts'
 import { columnsOf } from '../../src/tables/columns.ts'
 import { declaredColumns } from '../../src/tables/declared.ts'
+import { SchemaDecoder } from '../../src/tables/decode/schema-decoder.ts'
 import { load, parsed } from './load.ts'
 
 let db: DuckDatabase
@@ -146,6 +148,17 @@ test('JSON Schema formats, references and alternatives', async () => {
     ],
     rows: [`${json.slice(0, -1)},"_error":null}`]
   })
+})
+
+test('a schema that was missing is looked up again for the next step', async () => {
+  const schema = record({ n: 'int' })
+  let found: object = err('it is not in the registry')
+  const decoder = new SchemaDecoder({ call: async () => ok(found) }, 't-value')
+  const value = framePayload(1, valueOf(valueOf(compileCodec(schema)).encode('{"n":1}')))
+  expect(await decoder.loadAndDecode(value, undefined)).toEqual(found)
+  found = ok(schema)
+  decoder.retryLookups()
+  expect(await decoder.loadAndDecode(value, undefined)).toEqual(ok(Buffer.from('{"n":1}')))
 })
 
 test('a schema that is not a record gives the column value', async () => {

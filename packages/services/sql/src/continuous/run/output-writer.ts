@@ -1,4 +1,5 @@
 import { type ClientContext, partitionOfKey, type Producer } from '@gregor/client'
+import { fromPrintable } from '../../tables/decode/row-reader.ts'
 import type { QueryConfig } from '../query-config.ts'
 import type { PackedRows } from './packed-rows.ts'
 import { logEnds, readCommitted } from './read-committed.ts'
@@ -28,7 +29,9 @@ export class OutputWriter {
     const keepsPartitions = this.#config.options.partitions === undefined
     const nowMs = this.#context.clock.wallMs()
     const keyless = this.#writes++ % partitions
-    rows.forEach(({ key, value, timestamp, partition: source }) => {
+    const isStream = this.#config.kind === 'stream'
+    rows.forEach(({ key: keyText, value, timestamp, partition: source }) => {
+      const key = isStream && keyText !== null ? fromPrintable(keyText) : keyText
       let partition = keyless
       if (keepsPartitions && source >= 0) partition = source % partitions
       else if (key !== null && partitions > 1) partition = partitionOfKey(key, partitions)

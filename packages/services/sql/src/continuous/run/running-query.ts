@@ -1,4 +1,4 @@
-import { Alarm } from '@gregor/client'
+import { Alarm, FetchedRecords } from '@gregor/client'
 import type { ChildContext } from '@gregor/jobs'
 import { SqlError } from '../../sql-error.ts'
 import type { Plan } from '../plan/plan.ts'
@@ -119,8 +119,10 @@ export class RunningQuery {
       if (!isSuspect) return { rows: PackedRows.none, rejections: [], portions: [], hasBacklog: true }
       if (error.blame === undefined) throw error
       const portion = portions.find(({ count }) => count > 0)!
-      const { records, endOffset } = portion.slices[0]!
-      const offset = Math.min(records.batches[0]!.lastOffset, endOffset - 1)
+      const { bytes, batches, fromOffset } = portion.slices[0]!.records
+      // The batch's header does not tell the offset, because compaction may have removed its first and last records.
+      const [first] = new FetchedRecords(bytes, batches, fromOffset)
+      const { offset } = first!
       return this.#advance(portions, PackedRows.none, [{ portion, offset, cause: error.blame, message: error.message }])
     }
   }

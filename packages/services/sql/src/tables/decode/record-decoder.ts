@@ -100,6 +100,11 @@ export class RecordDecoder {
     }
   }
 
+  retryLookups(): void {
+    this.#keySchemas?.retryLookups()
+    this.#valueSchemas?.retryLookups()
+  }
+
   /** Returns the rows that are not part of a chunk yet, if there are any. */
   flush(): Chunk | undefined {
     const rows = this.#rows

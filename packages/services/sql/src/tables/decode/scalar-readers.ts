@@ -1,7 +1,7 @@
 import { parseDecimal, scaledInteger } from '@gregor/schemas'
 import { type ColumnPlace, ColumnReader } from './column-reader.ts'
 import { type JsonCursor, literals, QUOTE, startsNumber } from './json-cursor.ts'
-import { countOf, DAY_MICROS, parseDate, parseTime, parseTimestamp } from './times.ts'
+import { countOf, DAY_MICROS, infinityOf, parseDate, parseTime, parseTimestamp } from './times.ts'
 import { StringVector, Vector } from './vector.ts'
 
 const DIGITS_MAX = 39
@@ -187,7 +187,7 @@ class TimeReader extends ColumnReader {
       ? this.#parse(unescaped, 0, unescaped.length)
       : this.#parse(cursor.bytes, start, cursor.at - 1)
     if (typeof value === 'bigint') this.vector.setBigInteger(row, value)
-    else if (Number.isNaN(value)) return false
+    else if (Number.isNaN(value)) return this.#store(row, infinityOf(this.place.type, cursor.textFrom(start)))
     else this.vector.setInteger(row, value)
     return true
   }
@@ -197,8 +197,11 @@ class TimeReader extends ColumnReader {
     const start = cursor.at
     cursor.number()
     const text = cursor.bytes.toString('latin1', start, cursor.at)
-    const count = /^-?\d{1,19}$/.test(text) ? countOf(type, BigInt(text), encoding === 'millis') : undefined
-    if (count !== undefined) this.vector.setBigInteger(row, count)
-    return count !== undefined
+    return /^-?\d{1,19}$/.test(text) && this.#store(row, countOf(type, BigInt(text), encoding === 'millis'))
+  }
+
+  #store(row: number, value: bigint | undefined): boolean {
+    if (value !== undefined) this.vector.setBigInteger(row, value)
+    return value !== undefined
   }
 }

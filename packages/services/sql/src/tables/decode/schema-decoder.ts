@@ -6,6 +6,8 @@ import { ask } from '../calls.ts'
 
 /** Binary data can look like a different schema id in every record, so the number of lookups is limited. */
 const FAILED_LOOKUPS_MAX = 1000
+/** More failures than this suggest binary data rather than a schema that is still missing. */
+const RETRIED_LOOKUPS_MAX = 10
 
 export const schemaHeaderNames = { key: Buffer.from(schemaHeaders.key), value: Buffer.from(schemaHeaders.value) }
 
@@ -16,7 +18,7 @@ export class SchemaDecoder {
   readonly #context: Pick<ChildContext, 'call'>
   readonly #subject: string
   readonly #codecs = new Map<number | string, Result<{ type: SchemaType; codec: PayloadCodec }, string>>()
-  #failedLookups = 0
+  readonly #failedLookups = new Set<number | string>()
 
   constructor(context: Pick<ChildContext, 'call'>, subject: string) {
     this.#context = context
@@ -30,7 +32,7 @@ export class SchemaDecoder {
     if (tag === undefined || ('id' in tag && tag.id <= 0)) return undefined
     const known = this.#codecs.get(nameOf(tag))
     if (known === undefined)
-      return this.#failedLookups < FAILED_LOOKUPS_MAX ? tag : err('too many records refer to unknown schemas')
+      return this.#failedLookups.size < FAILED_LOOKUPS_MAX ? tag : err('too many records refer to unknown schemas')
     if (!known.ok) return known
     const { type, codec } = known.value
     const payload = readPayload(type, data, header)
@@ -43,7 +45,7 @@ export class SchemaDecoder {
   async load(tag: SchemaTag): Promise<void> {
     const source = await ask(this.#context, 'sql.schema', { tag, subject: this.#subject })
     if (!source.ok) {
-      this.#failedLookups++
+      this.#failedLookups.add(nameOf(tag))
       return void this.#codecs.set(nameOf(tag), source)
     }
     const codec = (await import('@gregor/schemas/engine')).compileCodec(source.value)
@@ -51,6 +53,13 @@ export class SchemaDecoder {
       nameOf(tag),
       codec.ok ? ok({ type: source.value.type, codec: codec.value }) : err(codec.error.message)
     )
+  }
+
+  /** Makes the next record look up its schema again, which may have been imported or made readable since it failed. */
+  retryLookups(): void {
+    if (this.#failedLookups.size > RETRIED_LOOKUPS_MAX) return
+    for (const name of this.#failedLookups) this.#codecs.delete(name)
+    this.#failedLookups.clear()
   }
 
   /** Like `decode`, but loads the schema if necessary. */

@@ -92,3 +92,9 @@ export function countOf(type: string, given: bigint, isMillis: boolean): bigint 
   if (sign * given >= infiniteFrom && sign * given <= infinity + 1n) return sign * infinity
   return sign * count <= max ? count : undefined
 }
+
+/** Reads the text that DuckDB and PostgreSQL print for an infinite date or timestamp. */
+export function infinityOf(type: string, text: string): bigint | undefined {
+  if (type === 'TIME' || !/^-?infinity$/.test(text)) return undefined
+  return (text === 'infinity' ? 1n : -1n) * (type === 'DATE' ? dateLimits : timestampLimits).infinity
+}

@@ -43,7 +43,7 @@ function lookupJoin(plan: PlanBuilder, sides: Sides): Stage {
     emit: (needed) => {
       const columns = columnsOf(right, sides, needed)
       const { snapshot, rows: changes } = right.stage.emit(columns)
-      // A stored row whose side of a comparison fails would make the lookup fail for every record of the stream.
+      // If the join key could not be computed for a stored row, every lookup would fail.
       plan.check(
         `(FROM ${changes} WHERE NOT __old)`,
         columns,
