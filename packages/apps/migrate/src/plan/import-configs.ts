@@ -80,11 +80,18 @@ export function importConfigs(image: KafkaImage, node: ImportingNode, findings: 
   return records
 }
 
+const timing = /^(?:consumer|share|streams)\.(?:heartbeat\.interval|session\.timeout)\.ms$/
+
 const tiered =
   "is true: some records are in remote storage, in a format that only Kafka's plugin can read. " +
   'Either migrate with MirrorMaker 2, or copy the records to a topic without tiered storage and delete this topic'
 
-function classifyConfig({ type, name: owner }: KafkaConfigs, name: string, text: string, node: ImportingNode): Verdict {
+function classifyConfig(
+  { type, name: owner, values }: KafkaConfigs,
+  name: string,
+  text: string,
+  node: ImportingNode
+): Verdict {
   if (name === 'remote.storage.enable' && text.trim().toLowerCase() === 'true') return { type: 'obstacle', why: tiered }
   const scope = scopes[type]
   const key = scope?.keyOf(name)
@@ -98,7 +105,10 @@ function classifyConfig({ type, name: owner }: KafkaConfigs, name: string, text:
     return { type: 'left', why: `is not migrated: ${advice}` }
   }
   const value = name === 'cordoned.log.dirs' ? movedDirs(text, owner, node) : text
-  const checked = scope.check(new Map([[name, value]]), node.values)
+  // A group's heartbeat interval and session timeout are checked against each other.
+  const paired =
+    type === ConfigResourceType.group && timing.test(name) ? [...values].filter(([other]) => timing.test(other)) : []
+  const checked = scope.check(new Map([...paired, [name, value]]), node.values)
   if (checked.ok) return { type: 'kept', value: checked.value.values.get(name) ?? text }
   return { type: 'obstacle', why: `is not valid in Gregor (${checked.error.message}). Change it in Kafka` }
 }
