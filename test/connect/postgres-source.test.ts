@@ -469,6 +469,7 @@ describe('validation', () => {
     expect(await validate({ 'table.include.list': 'public.items,public.keyless' })).toContainEqual(
       problem('table.include.list', 'public.keyless has no replica identity')
     )
+    expect((await validate({ 'table.include.list': 'public.*' })).filter(({ isWarning }) => !isWarning)).toEqual([])
   })
 
   test('names the key of a wrong password, database or pattern', async () => {

@@ -14,9 +14,9 @@ export async function checkAgainstCluster(request: HttpRequest, plugin: Plugin, 
 /** A share group writes dead letters only to topics with the broker's prefix (KIP-1191). */
 function deadLetterProblems({ node }: HttpRequest, config: Config): Problem[] {
   const key = 'errors.deadletterqueue.topic.name'
-  const name = config.optional(key)
+  const name = config.optional(key) || 'dlq.connect-'
   const prefix = node.config.values['errors.deadletterqueue.topic.name.prefix']
-  if (!name || name.startsWith(prefix)) return []
+  if (name.startsWith(prefix)) return []
   return [{ key, message: `The name must start with ${prefix}, because this connector uses a share group.` }]
 }
 

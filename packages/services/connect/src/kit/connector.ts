@@ -29,7 +29,7 @@ interface PluginBase {
   readonly isQueue?: true
   /** Checks combinations of keys, without I/O. */
   readonly check?: (config: Config) => Problem[]
-  /** Throws if a source could not use this offset, which a client wants to store (KIP-875). It is not null. */
+  /** Throws if the source cannot resume from an offset that a client sets (KIP-875). Not called for null offsets. */
   readonly checkOffset?: (offset: SourceOffset, config: Config) => void
   /**
    * Returns the broker that must run the connector, because it uses a directory that only this broker has.

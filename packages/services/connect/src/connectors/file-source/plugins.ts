@@ -2,6 +2,7 @@ import { compilePattern } from '@gregor/base'
 import { hasDate, parseColumnTypes, typeNames } from '../../formats/read/csv/column-types.ts'
 import type { Config, ConfigKey, Plugin, Problem } from '../../kit/index.ts'
 import { brokerOfTransport, checkTransport, isSafePath, transportKeys } from '../../transports/index.ts'
+import { progressOf } from './progress.ts'
 
 const inGroup = (group: string, keys: readonly Omit<ConfigKey, 'group'>[]): ConfigKey[] =>
   keys.map((key) => ({ ...key, group }))
@@ -162,6 +163,7 @@ export const fileSourcePlugins: readonly Plugin[] = [
     keys,
     isSingleTask: true,
     check,
+    checkOffset: (offset) => void progressOf(offset),
     brokerOf: brokerOfTransport,
     load: async () => (await import('./source.ts')).fileSource
   }

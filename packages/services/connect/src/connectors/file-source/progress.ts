@@ -33,7 +33,7 @@ export function progressOf({ partition: { file }, offset }: SourceOffset): [stri
     ['size', 'modifiedMs', 'byte', 'line'].every((name) => name in numbers)
   if (typeof file !== 'string' || !isValid)
     throw new Error(
-      `The offset of the file ${String(file)} is malformed. It needs state, size, modifiedMs, byte and line. Stop the connector, and correct or remove that offset.`
+      `The offset of the file ${String(file)} is malformed. It needs state, size, modifiedMs, byte and line.`
     )
   const mark = (decimalMark === 'point' || decimalMark === 'comma') && { decimalMark }
   return [file, { ...numbers, ...mark, state } as Progress]

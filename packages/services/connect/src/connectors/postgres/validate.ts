@@ -108,10 +108,12 @@ function tableProblems(config: Config, { all, tables, skipped, problems: refusal
   const problems = unmatchedPatterns(config, all).map((pattern) =>
     warning(key, `No table matches ${pattern}. Patterns are matched against SCHEMA.TABLE, such as public.orders.`)
   )
-  // A running task only skips such tables, but a config that names them is refused.
-  const isChosen = config.string('publication.autocreate.mode') === 'filtered' && config.given.has(key)
+  // A table that only matches a pattern is no error, because a table that someone creates later must not block updates.
+  const names = config.list(key).map((pattern) => `${pattern.replaceAll('\\', '')} `)
+  const named = skipped.filter((text) => names.some((name) => text.startsWith(name)))
+  const isRefused = named.length > 0 && config.string('publication.autocreate.mode') === 'filtered'
   if (refusals.length === 0 && skipped.length > 0)
-    problems.push(isChosen ? unpublishable(skipped) : warning(key, `Some tables are not read. ${abridged(skipped)}.`))
+    problems.push(isRefused ? unpublishable(named) : warning(key, `Some tables are not read. ${abridged(skipped)}.`))
   else if (tables.length + skipped.length + problems.length === 0)
     problems.push(warning(key, 'None of the existing tables is chosen.'))
   problems.push(...keyConflicts(config, tables).map((message) => warning(key, message)))

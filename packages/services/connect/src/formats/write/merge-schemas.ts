@@ -1,6 +1,7 @@
 import type { Field, Schema, StructSchema, Value } from '../../kit/index.ts'
 import {
   type DecimalType,
+  isInstant,
   isTextDecimal,
   textDecimalOf,
   textDecimalSchema,
@@ -33,7 +34,12 @@ export function mergeSchemas(older: Schema, newer: Schema): Schema {
     const values = mergeSchemas(older.values, newer.values)
     return { ...newer, optional, keys: mergeSchemas(older.keys, newer.keys), values }
   }
-  if (older.type === newer.type && older.name === newer.name && isGroup(older) === isGroup(newer)) {
+  if (
+    older.type === newer.type &&
+    older.name === newer.name &&
+    isInstant(older) === isInstant(newer) &&
+    isGroup(older) === isGroup(newer)
+  ) {
     return { ...newer, optional }
   }
   if (isPlain(older) && isPlain(newer)) {

@@ -42,7 +42,10 @@ export const databaseSink = (flavor: Flavor): Sink => ({
       return await validateTarget(config, settings, database)
     } catch (error) {
       const { message } = asError(error)
-      const isLogin = /password|Access denied for user/.test(message) && !message.includes('URL')
+      const isLogin =
+        /password|Access denied for user/.test(message) &&
+        !message.includes('URL') &&
+        !/[?&]password=/.test(config.string('connection.url'))
       const user = config.given.has('connection.password')
         ? 'connection.password'
         : keyNameIn(config, flavor, 'connection.user')

@@ -1,6 +1,13 @@
 import { JsonNumber } from '@gregor/schemas'
 import { logicalTypes, type Schema, type Value } from '../../../kit/index.ts'
-import { isTextDecimal, scaleOf, temporalOf, textDecimalOf, variableScaleDecimal } from '../../../values/index.ts'
+import {
+  isInstant,
+  isTextDecimal,
+  scaleOf,
+  temporalOf,
+  textDecimalOf,
+  variableScaleDecimal
+} from '../../../values/index.ts'
 import type { Engine } from '../config/jdbc-url.ts'
 
 /** The type in Postgres and in MySQL. */
@@ -60,7 +67,9 @@ export function columnType(engine: Engine, schema: Schema | null, sample: Value,
 
 function typesOfSchema(schema: Schema): Types {
   const time = temporalOf(schema)
-  if (time !== undefined) return temporal[time.kind]
+  // The original sinks store Connect's own timestamp without a zone.
+  if (time !== undefined)
+    return isInstant(schema) && schema.name !== logicalTypes.timestamp ? instant : temporal[time.kind]
   if (schema.name === logicalTypes.decimal) {
     const scale = scaleOf(schema)
     return ['numeric', scale >= 0 && scale <= 30 ? `decimal(65,${scale})` : 'longtext']

@@ -27,6 +27,7 @@ test.each([
   ['postgresql://db/shop?socketFactory=hunter2', /socketFactory is not supported/],
   ['mysql://db/shop?allowLoadLocalInfile=true', /allowLoadLocalInfile is not supported/],
   ['mysql://db/shop?serverTimezone=Europe/Berlin', /serverTimezone is not supported/],
+  ['mysql://db/shop?password=a&hunter2', /percent-encoded/],
   ['mysql://db/shop?sslMode=hunter2', /TLS mode/],
   ['postgresql://db/shop?sslrootcert=ca.pem', /verify-ca/],
   ['mysql://user:hunter2@db/shop', /Expected jdbc:/],
