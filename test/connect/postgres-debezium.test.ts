@@ -71,10 +71,14 @@ const changes = [
   `INSERT INTO complete VALUES (1, 1, ${large}); UPDATE complete SET n = 2; UPDATE complete SET id = 2; DELETE FROM complete`,
   "UPDATE keyless SET n = 2; DELETE FROM keyless; UPDATE indexed SET n = 2; UPDATE indexed SET code = 'b'; DELETE FROM indexed",
   `INSERT INTO large VALUES (1, 1, ${large}, ${large}::bytea, ARRAY[${large}], to_jsonb(${large})); UPDATE large SET n = 2`,
-  `ALTER TABLE people ADD age int DEFAULT 7, DROP note; INSERT INTO people VALUES (4, 'west', 'Cy'); TRUNCATE large, complete`,
+  // Debezium can read the catalog before a commit is visible, so each definition has its own transaction.
+  'ALTER TABLE people ADD age int DEFAULT 7, DROP note',
+  `INSERT INTO people VALUES (4, 'west', 'Cy'); TRUNCATE large, complete`,
   `INSERT INTO "Odd name" VALUES (2, 'y', '{}')`,
-  `CREATE TABLE parts (id int PRIMARY KEY) PARTITION BY RANGE (id); CREATE TABLE parts_1 PARTITION OF parts DEFAULT; INSERT INTO parts VALUES (1)`,
-  "CREATE TABLE later (id int PRIMARY KEY, word text); INSERT INTO later VALUES (1, 'the last change')"
+  `CREATE TABLE parts (id int PRIMARY KEY) PARTITION BY RANGE (id); CREATE TABLE parts_1 PARTITION OF parts DEFAULT`,
+  'INSERT INTO parts VALUES (1)',
+  'CREATE TABLE later (id int PRIMARY KEY, word text)',
+  "INSERT INTO later VALUES (1, 'the last change')"
 ]
 
 const deliberateDifferences = [

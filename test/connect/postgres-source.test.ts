@@ -292,6 +292,14 @@ describe('tables', () => {
     expect(run.context.details['skippedTables']).toContain('public.keyless has no replica identity')
   })
 
+  test('that are renamed so that they no longer match are reported', async () => {
+    const run = await start({ 'table.include.list': 'public.items' }).streaming()
+    await sql('ALTER TABLE items RENAME TO goods')
+    Object.assign(run.context.clock, { monotonicMs: () => performance.now() + 60_000 })
+    const skipped = await until('the table is reported', () => run.context.details['skippedTables'])
+    expect(skipped).toContain('public.goods was renamed')
+  })
+
   test('that are created later include the writes of a transaction that stays open during a restart', async () => {
     const first = await start().streaming()
     await sql('CREATE TABLE later (id int PRIMARY KEY); INSERT INTO later VALUES (1)')
@@ -451,6 +459,22 @@ test('puts only constant defaults in a schema', async () => {
   await run.changes(1)
   const row = fieldOf(run.records[0]!.valueSchema, run.records[0]!.value, 'after')!.schema as StructSchema
   expect(row.fields.map(({ schema }) => schema.default)).toEqual([undefined, undefined, 5, undefined])
+})
+
+test('a column has its default even if its transaction is streamed before it becomes visible', async () => {
+  const run = await start().streaming()
+  const awaitStandby = (name: string) =>
+    sql(`ALTER SYSTEM SET synchronous_standby_names = '${name}'`).then(() =>
+      sql('SELECT pg_reload_conf(), pg_sleep(0.2)')
+    )
+  // A commit that waits for a standby is already flushed, but other sessions do not see it yet.
+  await awaitStandby('absent')
+  const committing = sql('ALTER TABLE items ADD n int DEFAULT 5; INSERT INTO items VALUES (1)')
+  await sql('SELECT pg_sleep(0.5)').finally(() => awaitStandby(''))
+  await committing
+  await run.changes(1)
+  const row = fieldOf(run.records[0]!.valueSchema, run.records[0]!.value, 'after')!.schema as StructSchema
+  expect(row.fields.at(-1)).toMatchObject({ name: 'n', schema: { default: 5 } })
 })
 
 describe('validation', () => {

@@ -6,7 +6,7 @@ import { keyConflicts } from './key-conflicts.ts'
 import { Monitor } from './monitor.ts'
 import { offsetsOf, type Position } from './position.ts'
 import { abridged, planTables, publish, type TablePlan } from './publication.ts'
-import { publicationNameOf, slotNameOf } from './settings.ts'
+import { fullName, publicationNameOf, slotNameOf } from './settings.ts'
 import { createSlot, dropSlot, freeSlot, lossOf, readSlot, type Slot } from './slot.ts'
 import { readSnapshot } from './snapshot.ts'
 
@@ -180,8 +180,10 @@ export class Capture {
       }
       if (nowMs - checkedMs < TABLE_CHECK_INTERVAL_MS) continue
       checkedMs = nowMs
-      if ((await this.#plan(database)).additions.length > 0) return position
-      report({ skippedTables: this.#skippedTables })
+      const { additions, removals, skipped } = await this.#plan(database)
+      if (additions.length > 0) return position
+      const renamed = removals.map((table) => `${fullName(table)} was renamed and no longer matches the table filter`)
+      report({ skippedTables: abridged([...renamed, ...skipped]) || null })
     }
   }
 }

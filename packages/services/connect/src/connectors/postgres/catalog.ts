@@ -110,6 +110,13 @@ export class Catalog {
     this.#database = database
   }
 
+  /** A transaction holds the lock on its own ID until after its changes have become visible. */
+  async isInProgress(txId: number): Promise<boolean> {
+    const locks =
+      "SELECT 1 FROM pg_locks WHERE locktype = 'transactionid' AND transactionid = $1::text::xid AND granted"
+    return (await this.#database.rows(locks, [String(txId)])).length > 0
+  }
+
   /** Generated columns are left out of the shape, because PostgreSQL does not publish their changes. */
   async describe(table: Table, published?: readonly string[] | null): Promise<TableShape & { generated: string[] }> {
     const attributes = await attributesOf(this.#database, table.oid)

@@ -7,6 +7,8 @@ import type { PartialTransaction, Position } from './position.ts'
 import { tableFilterOf } from './settings.ts'
 import type { TableFormat } from './table-format.ts'
 
+const VISIBILITY_ATTEMPTS = 250
+const VISIBILITY_PAUSE_MS = 20
 const operationLetters = { INSERT: 'c', UPDATE: 'u', DELETE: 'd', TRUNCATE: 't' } as const
 
 /** Turns replication messages into records, and tracks the position after them. */
@@ -77,8 +79,20 @@ export class ChangeReader {
   }
 
   async #describe(relation: Relation): Promise<void> {
-    if (!tableFilterOf(this.#context.config)(relation)) this.#formats.delete(relation.oid)
-    else this.#formats.set(relation.oid, this.#monitor.formatOf(await this.#catalog.describeRelation(relation)))
+    if (!tableFilterOf(this.#context.config)(relation)) return void this.#formats.delete(relation.oid)
+    await this.#awaitVisibility()
+    this.#formats.set(relation.oid, this.#monitor.formatOf(await this.#catalog.describeRelation(relation)))
+  }
+
+  /**
+   * PostgreSQL streams a transaction as soon as its commit is flushed, which can be before other sessions see its
+   * changes to the catalog. The wait is limited, because the commit may be waiting for this connector as a standby.
+   */
+  async #awaitVisibility(): Promise<void> {
+    const txId = this.#transaction?.txId ?? null
+    if (txId === null) return
+    for (let attempt = 0; attempt < VISIBILITY_ATTEMPTS && (await this.#catalog.isInProgress(txId)); attempt++)
+      await this.#context.pause(VISIBILITY_PAUSE_MS)
   }
 
   /** Returns false if the change was written before the task started. */
