@@ -71,6 +71,15 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
   const pick = <Item>(postgres: Item, mariadb: Item): Item => (engine === 'postgres' ? postgres : mariadb)
 
   describe('rows', () => {
+    test('uses the new type of a column that was widened when the records change', async () => {
+      await define(`CREATE TABLE widened (id int, x ${pick('real', 'float')})`)
+      const task = await open('widened')
+      await task.write(plain('{"id":1,"x":0.5}'))
+      await define(`ALTER TABLE widened ${pick('ALTER x TYPE', 'MODIFY x')} double precision`)
+      await task.write(plain('{"x":0.1234567890123,"id":2}'))
+      expect(await rowsOf('widened', 'x')).toEqual([['0.1234567890123'], ['0.5']])
+    })
+
     test('maps JSON without a schema by the columns of the table, and keeps all digits', async () => {
       await define(`CREATE TABLE plain (id bigint, amount decimal(40,20), at ${pick('timestamp', 'datetime(6)')},
         note varchar(20) DEFAULT 'none', data ${pick('bytea', 'blob')})`)

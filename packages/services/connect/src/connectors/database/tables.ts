@@ -27,6 +27,7 @@ export class Tables {
   readonly #database: Database
   readonly #settings: Settings
   readonly #targets = new Map<string, Target>()
+  readonly #seenShapes = new WeakSet<Shape>()
   readonly #ids = new WeakMap<TableName, string>()
 
   constructor(database: Database, settings: Settings) {
@@ -39,6 +40,11 @@ export class Tables {
     const steps: Step[] = []
     const idOf = ({ table }: Change): string => cached(this.#ids, table, () => JSON.stringify(table))
     for (const [id, ofTable] of groupBy(changes, idOf)) {
+      // If the records have changed, a column's type may have changed too, and the old type could round its values.
+      if (ofTable.some(({ shape }) => !this.#seenShapes.has(shape))) {
+        this.#targets.delete(id)
+        for (const { shape } of ofTable) this.#seenShapes.add(shape)
+      }
       const wasCached = this.#targets.has(id)
       const planned = await this.#planTable(id, ofTable).catch((error: unknown) => {
         // The user may have altered the table since it was described.
