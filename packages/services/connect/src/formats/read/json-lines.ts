@@ -1,4 +1,4 @@
-import { parseJson } from '@gregor/schemas'
+import { isJsonArray, isJsonObject, parseJson } from '@gregor/schemas'
 import { type Line, linesOf, type TextOptions } from './lines.ts'
 import { type FileReader, type FileRow, UnreadableFile } from './reader.ts'
 
@@ -12,6 +12,15 @@ export const jsonLinesReader = (options: TextOptions): FileReader =>
 function rowOf({ line, text, bytes, problem, next }: Line): FileRow {
   if (problem !== undefined) return { line, next, bytes, problem }
   const json = parseJson(text)
+  // Many programs save a table as one array of objects, which would become a single record.
+  if (
+    json.ok &&
+    line === 1 &&
+    isJsonArray(json.value) &&
+    json.value.length > 0 &&
+    json.value.every((item) => isJsonObject(item))
+  )
+    throw new UnreadableFile("it is a JSON array of objects; write one value per line, for example with `jq -c '.[]'`")
   if (json.ok) return { line, next, schema: null, value: json.value }
   // Some lines of an indented document are valid JSON, and would become records.
   if (line === 1 && /^\s*(?:\[\s*\{?|\{)\s*$/.test(text))

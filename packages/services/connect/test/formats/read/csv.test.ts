@@ -78,7 +78,7 @@ test.each<[string, string[], Record<string, string>?]>([
   ['1.234,50|7|-0,5', ['1234.50', '7', '-0.5']],
   ['12,50|3,25', ['12.50', '3.25']],
   ['1,2|3,4', ['1.2', '3.4'], { 'csv.decimal.mark': 'comma' }],
-  ['12,50|n/a|1,2', ['12.50', 'n/a', '1,2'], { 'csv.decimal.mark': 'comma' }],
+  ['12,50|n/a|1,2', ['12.50', 'n/a', '1.2'], { 'csv.decimal.mark': 'comma' }],
   ['1,2|3,4', ['1,2', '3,4'], { 'csv.decimal.mark': 'point' }],
   ['0,5|3,4', ['0,5', '3,4'], { 'csv.column.types': 'b:string' }],
   ['0,5|1,2,3', ['0,5', '1,2,3']],
@@ -116,6 +116,7 @@ test.each<[string, string | Buffer, string]>([
   ['an ambiguous separator', 'a,b;c\nd,e;f\n', 'choose one with csv.separator'],
   ['a header that is not UTF-8', Buffer.from('Ann\u00e9e pi\u00e8ce,b\nx,y\n', 'latin1'), 'line 1 is not UTF-8'],
   ['commas that may be decimal', 'a;b\nx;1,2\nx;3,4\n', 'set csv.decimal.mark=comma'],
+  ['points that may separate thousands', 'n;price\n1.200;0,50\n950;1,25\n', 'n:integer or n:string'],
   ['the format of a workbook', 'PK\u0003\u0004rest', 'save the sheet as "CSV UTF-8"']
 ])('a file with %s is unreadable, and the message names the cause', async (_form, content, cause) => {
   const texts = await textsOf(content)

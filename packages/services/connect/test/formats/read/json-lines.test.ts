@@ -15,3 +15,9 @@ test('an indented JSON document is unreadable as a whole', async () => {
     expect.stringContaining('one value per line')
   ])
 })
+
+test('an array of objects on one line is unreadable too', async () => {
+  expect((await readBytes('[{"a":1},{"a":2}]', { format })).texts).toEqual([
+    expect.stringContaining('one value per line')
+  ])
+})

@@ -43,15 +43,28 @@ export function decimalColumns({ separator, mark, columns, rows }: TextSample): 
       )
   }
   if (mark === 'point') return new Map()
+  const grouped = numeric.find(({ example, cells }) => example === undefined && hasThousandsPoints(cells))
+  if (grouped !== undefined)
+    throw new UnreadableFile(
+      `column ${JSON.stringify(grouped.title)} may have points between thousands; set csv.column.types to ${grouped.title}:integer or ${grouped.title}:string`
+    )
   // A column with only whole numbers in the sample can have fractions later. Only its cells with a comma are rewritten,
   // because a cell such as 1.234 may be a code.
   const rewriters = numeric.map(({ index, example }) => [index, rewriter(example === undefined ? /,/ : /\D/)] as const)
   // Numbers can also appear in a column that is empty in the sample, or that has placeholders such as n/a.
-  const mixed = columns.filter(
-    ({ index }) => rows.every((row) => !row[index]) || rows.some((row) => cents.test(row[index] ?? ''))
-  )
-  return new Map([...mixed.map(({ index }) => [index, rewriter(cents)] as const), ...rewriters])
+  const mixed = columns.filter(({ index }) => {
+    const cells = rows.flatMap((row) => row[index] || [])
+    return (
+      2 * cells.filter((cell) => commaNumber.test(cell)).length >= cells.length ||
+      cells.some((cell) => cents.test(cell))
+    )
+  })
+  return new Map([...mixed.map(({ index }) => [index, rewriter(/,/)] as const), ...rewriters])
 }
+
+/** Codes such as 1.234 would all have a point, but amounts below a thousand have none. */
+const hasThousandsPoints = (cells: readonly string[]): boolean =>
+  cells.some((cell) => cell.includes('.')) && cells.some((cell) => /^-?\d{1,3}$/.test(cell))
 
 const rewriter = (needsChange: RegExp) => (cell: string) => {
   const number = needsChange.test(cell) && commaNumber.test(cell) ? withComma.read(cell) : undefined
