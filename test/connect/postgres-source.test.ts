@@ -470,7 +470,8 @@ test('a column has its default even if its transaction is streamed before it bec
   // A commit that waits for a standby is already flushed, but other sessions do not see it yet.
   await awaitStandby('absent')
   const committing = sql('ALTER TABLE items ADD n int DEFAULT 5; INSERT INTO items VALUES (1)')
-  await sql('SELECT pg_sleep(0.5)').finally(() => awaitStandby(''))
+  await sql('SELECT pg_sleep(0.5)')
+  await awaitStandby('')
   await committing
   await run.changes(1)
   const row = fieldOf(run.records[0]!.valueSchema, run.records[0]!.value, 'after')!.schema as StructSchema
