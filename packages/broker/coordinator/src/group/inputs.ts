@@ -143,8 +143,8 @@ export type GroupInput =
   | ShareInput
   | StreamsInput
   | RelocationInput<GroupRecord>
-  /** Topics were created, deleted or expanded. This may affect the subscriptions of groups. */
   | { readonly type: 'acls-changed' }
+  /** Topics were created, deleted or expanded. This may affect the subscriptions of groups. */
   | { readonly type: 'topics-changed'; readonly topics: ReadonlySet<string> }
   | { readonly type: 'topics-deleted'; readonly topics: ReadonlySet<string> }
   | { readonly type: 'session-timer'; readonly groupId: string; readonly memberId: string }

@@ -2,7 +2,9 @@ import type { ValueType } from '@gregor/schemas/engine'
 import { type Member, scalar, type SqlType, typeText } from '../engine/types.ts'
 import { type Encoding, type FieldMapping, metadataColumns, type TableDefinition } from './table.ts'
 
-const DECIMAL_DIGITS_MAX = 38
+export const DECIMAL_DIGITS_MAX = 38
+/** A value that is nested more deeply is read as JSON. */
+export const DEPTH_MAX = 16
 /** The name of the only column if the values are not objects. */
 const VALUE_COLUMN = 'value'
 

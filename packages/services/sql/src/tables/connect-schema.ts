@@ -1,10 +1,8 @@
 import { groupBy } from '@gregor/base'
 import { isJsonArray, isJsonObject, type Json, type JsonObject, printJson } from '@gregor/schemas'
 import type { ValueType } from '@gregor/schemas/engine'
-import type { EncodedType } from './columns.ts'
+import { DECIMAL_DIGITS_MAX, DEPTH_MAX, type EncodedType } from './columns.ts'
 
-const DECIMAL_DIGITS_MAX = 38
-const DEPTH_MAX = 16
 const SOURCE_COLUMN = '__debezium.source.column.'
 
 const plainKinds = new Map<unknown, 'boolean' | 'int32' | 'int64' | 'float' | 'double' | 'string' | 'bytes'>([

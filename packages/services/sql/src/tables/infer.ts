@@ -10,7 +10,7 @@ import {
 } from '@gregor/schemas'
 import type { ValueType } from '@gregor/schemas/engine'
 import { groupBy } from '@gregor/base'
-import { columnsOf, textColumns, type ValueColumns } from './columns.ts'
+import { columnsOf, DEPTH_MAX, textColumns, type ValueColumns } from './columns.ts'
 import { typeWithConnectSchema } from './connect-schema.ts'
 import { nonFiniteNames } from './decode/scalar-readers.ts'
 import { isTimestamp } from './decode/times.ts'
@@ -18,7 +18,6 @@ import { isTimestamp } from './decode/times.ts'
 const COLUMNS_MAX = 1000
 /** A nested object with more distinct keys is treated as a map. */
 const MEMBERS_MAX = 200
-const DEPTH_MAX = 16
 /** If at least this share of a field's values has the same type, the other values are considered wrong. */
 const MAJORITY = 2 / 3
 /** If at least this share of the records are JSON objects, the other records are considered bad. */

@@ -24,7 +24,6 @@ export class Capture {
   /** The application name by which a successor recognizes this task's connections. */
   readonly #name: string
   readonly #sessions: Session[] = []
-  #skippedTables: string | null = null
 
   constructor(context: TaskContext) {
     this.#context = context
@@ -54,7 +53,7 @@ export class Capture {
         yield* readSnapshot(this.#context, { database, monitor, tables, position })
         await database.rows('COMMIT')
       }
-      return isStreaming ? yield* this.#stream(database, monitor, position) : undefined
+      return isStreaming ? yield* this.#stream(database, monitor, position, plan) : undefined
     } finally {
       ended.abort()
       for (const session of this.#sessions) session.close()
@@ -70,7 +69,6 @@ export class Capture {
   async #plan(database: Session): Promise<TablePlan> {
     const plan = await planTables(database, this.#context.config)
     if (plan.problems[0]) throw new Error(plan.problems[0].message)
-    this.#skippedTables = abridged(plan.skipped) || null
     this.#context.report({ keyConflicts: keyConflicts(this.#context.config, plan.tables).join(' ') || null })
     return plan
   }
@@ -154,13 +152,18 @@ export class Capture {
     }
   }
 
-  async *#stream(database: Session, monitor: Monitor, start: Position): AsyncGenerator<SourceBatch, Position> {
+  async *#stream(
+    database: Session,
+    monitor: Monitor,
+    start: Position,
+    plan: TablePlan
+  ): AsyncGenerator<SourceBatch, Position> {
     const { config, clock, report } = this.#context
     const stream = await (await this.#open(true)).replicate(start.lsn)
     // The slot may have been recreated during the snapshot. That cannot happen now that this connection is using it.
     const loss = lossOf(config, await readSlot(database, config), start)
     if (loss) throw new DataLossError(loss)
-    report({ phase: 'streaming', snapshotTablesLeft: null, skippedTables: this.#skippedTables })
+    report({ phase: 'streaming', snapshotTablesLeft: null, skippedTables: abridged(plan.skipped) || null })
     const reader = new ChangeReader(this.#context, new Catalog(database), monitor, start)
     yield { records: [], offsets: [], onCommitted: () => stream.confirm(start.lsn) }
     let [yieldedLsn, yieldedMs, checkedMs] = [start.lsn, -Infinity, clock.monotonicMs()]

@@ -54,14 +54,12 @@ export function parseJdbcUrl(url: string): JdbcUrl {
   const parameters = new Map(new URLSearchParams(query))
   const ignored = [...parameters.keys()].filter((key) => !implemented[engine].includes(key))
   const unknown = ignored.find((key) => !tuning[engine].test(`${key}=${parameters.get(key)}`))
-  // If the password has an unescaped `&`, its rest looks like the name of a parameter.
-  if (unknown !== undefined && parameters.has('password')) {
-    throw new Error(
-      `The URL has an unsupported parameter, or its password is not percent-encoded. Supported are ${implemented[engine].join(', ')}.`
-    )
-  }
   if (unknown !== undefined) {
-    throw new Error(`The URL parameter ${unknown} is not supported. Supported are ${implemented[engine].join(', ')}.`)
+    // If the password has an unescaped `&`, its rest looks like the name of a parameter.
+    const problem = parameters.has('password')
+      ? 'The URL has an unsupported parameter, or its password is not percent-encoded'
+      : `The URL parameter ${unknown} is not supported`
+    throw new Error(`${problem}. Supported are ${implemented[engine].join(', ')}.`)
   }
   const tlsMode = tlsModeOf(parameters, scheme.toLowerCase() === 'mariadb')
   const caFile = parameters.get('sslrootcert') ?? parameters.get('serverSslCert')

@@ -46,8 +46,10 @@ export function encoderOf(conversion: Conversion): Encoder {
       const isNanos = schema?.name === 'io.debezium.time.NanoDuration'
       const isMicros = schema?.name === 'io.debezium.time.MicroDuration' || (schema === null && isEnvelope)
       if (isNanos) return (value) => intervalText(BigInt(value as number | bigint) / 1000n)
-      return (value) =>
-        isMicros && isNumber(value) && /^-?\d+$/.test(text(value)) ? intervalText(BigInt(text(value))) : text(value)
+      return (value) => {
+        const given = text(value)
+        return isMicros && isNumber(value) && /^-?\d+$/.test(given) ? intervalText(BigInt(given)) : given
+      }
     }
     case 'bytes':
       return (value) => bytesOf(schema, value, text).toString('hex')

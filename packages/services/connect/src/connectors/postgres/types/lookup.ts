@@ -14,7 +14,7 @@ export interface PostgresType {
   readonly element?: PostgresType | undefined
 }
 
-const NIL_UUID = '00000000-0000-0000-0000-000000000000'
+export const NIL_UUID = '00000000-0000-0000-0000-000000000000'
 
 const textType = (schema: Schema): ColumnType => ({ schema, parse: (text) => text, zero: '' })
 const debeziumText = (name: string) => textType(named('string', `io.debezium.data.${name}`))

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { logicalTypes, RecordError, type Schema, type Value } from '../../../kit/index.ts'
 import { decimalBytes, scaleOf } from '../../../values/index.ts'
 import type { ColumnType } from './column-type.ts'
-import type { PostgresType } from './lookup.ts'
+import { NIL_UUID, type PostgresType } from './lookup.ts'
 
 /** The types whose defaults Debezium puts in schemas, each with the text that stands for a computed default. */
 const computedDefaults = new Map([
@@ -12,7 +12,7 @@ const computedDefaults = new Map([
   ['bool', 'false'],
   ['json', '{}'],
   ['jsonb', '{}'],
-  ['uuid', '00000000-0000-0000-0000-000000000000'],
+  ['uuid', NIL_UUID],
   ['date', '1970-01-01'],
   ['time', '00:00:00'],
   ['timestamp', '1970-01-01 00:00:00'],

@@ -26,8 +26,8 @@ export interface TextSample {
  * cell with a decimal point. Throws if the sample does not show whether the cells are numbers.
  */
 export function decimalColumns({ separator, mark, columns, rows }: TextSample): Map<number, (cell: string) => string> {
-  const numeric = columns
-    .map((column) => ({ ...column, cells: rows.flatMap((row) => row[column.index] || []) }))
+  const sampled = columns.map((column) => ({ ...column, cells: rows.flatMap((row) => row[column.index] || []) }))
+  const numeric = sampled
     .filter(({ cells }) => cells.length > 0 && cells.every((cell) => commaNumber.test(cell)))
     .map((column) => ({ ...column, example: column.cells.find((cell) => cell.includes(',')) }))
   if (mark === undefined) {
@@ -52,13 +52,11 @@ export function decimalColumns({ separator, mark, columns, rows }: TextSample): 
   // because a cell such as 1.234 may be a code.
   const rewriters = numeric.map(({ index, example }) => [index, rewriter(example === undefined ? /,/ : /\D/)] as const)
   // Numbers can also appear in a column that is empty in the sample, or that has placeholders such as n/a.
-  const mixed = columns.filter(({ index }) => {
-    const cells = rows.flatMap((row) => row[index] || [])
-    return (
+  const mixed = sampled.filter(
+    ({ cells }) =>
       2 * cells.filter((cell) => commaNumber.test(cell)).length >= cells.length ||
       cells.some((cell) => cents.test(cell))
-    )
-  })
+  )
   return new Map([...mixed.map(({ index }) => [index, rewriter(/,/)] as const), ...rewriters])
 }
 
