@@ -47,6 +47,11 @@ describe('CSV without a schema', () => {
     ['a title', `Orders\n${clean}`],
     ['a padded title', `Orders,,\n,,\n${clean}`],
     ['a title with another separator', `Orders, all of them\n${separated(';')}`],
+    ['a title with two cells', `Orders,May\n${clean}`],
+    ['a padded title with two cells', `Orders,2026-05,\n${clean}`],
+    ['a title that is wider than the table', `Orders, May, north, all\n\n${clean}`],
+    ['titles of several widths', `Orders,May\nAll shops\n,,\n${clean}`],
+    ['a comment that has the shape of the header', `# a,b,c\n${clean}`],
     ['export details', `Exported,2026-01-02\nBy,Ann\n\n${clean}`],
     ['comments', `# one, two, three\n# four\n${clean}`],
     ['empty rows', `\n${clean.replace('2,Ben', ',,\n  \n2,Ben')},,\n\n`],
@@ -73,6 +78,12 @@ describe('CSV without a schema', () => {
     ['name\nSmith, John\nDoe, Jane\n', /could be line 1, with one column, or line 2/],
     ['By:,Ann\n\na,b\nx,y\n', /^line 1 does not look like a header/],
     ['a\nx\ny,z,w\n', /could be line 1, with one column, or line 3/],
+    ['# name,city\nAnn,Graz\nBen,Linz\n', /could be line 1, which begins like a comment, or line 2/],
+    ['# by Ann, Graz, May\n1,Ann,x\n2,Ben,y\n', /^line 2 does not look like a header/],
+    ['Contacts,May\n\nname,email\nAnn,a@b.at\nBen,\n', /^line 1 looks like a title, and line 3 like the header/],
+    ['a,b\nx,y,z\nu,v,w\n', /^line 2 has 3 cells, but the header in line 1 has 2/],
+    ['a,b\n1,y,z\n2,v,w\n', /^line 2 has 3 cells, but the header in line 1 has 2/],
+    ['a,b\nx,y,z\nu,3\n', /^line 2 looks like units or a second header/],
     ['a,b;c\nx,y;z\n', /"," or by ";"/],
     ['a,b\n,kg\nx,1\ny,2\n', /^line 2 looks like units/],
     ['a,b\nx,1\nTotal,1\n\n', /^line 3 looks like a row of totals/],
@@ -81,6 +92,16 @@ describe('CSV without a schema', () => {
     ['a,b\n1,2\n', /^line 9 has no column names/, { headerLine: 9 }]
   ])('rejects %j', async (input, message, options = {}) => {
     await expect(valuesOf(input, options)).rejects.toThrow(message)
+  })
+
+  test.each([
+    ['# of items,name\n3,Ann\n', '{"# of items":"3","name":"Ann"}'],
+    ['# Source: shop\n# x;y\n1,5;2\n', '{"# x":"1,5","y":"2"}'],
+    ['# one, two\nname,age\nAnn,7\n', '{"name":"Ann","age":"7"}'],
+    ['People,May,north\n\nname,city\nAnn,Graz\n', '{"name":"Ann","city":"Graz"}'],
+    ['name,city\n\nAnn,Graz\n', '{"name":"Ann","city":"Graz"}']
+  ])('finds the header of %j', async (input, value) => {
+    expect(await valuesOf(input)).toEqual([value])
   })
 
   test('reads a file with one column in which a cell contains a semicolon', async () => {
