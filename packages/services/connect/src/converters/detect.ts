@@ -1,10 +1,15 @@
 import { isUtf8 } from 'node:buffer'
 import { isJsonObject, type Json, parseJson } from '@gregor/schemas'
 import { bufferOf, type TypedValue } from '../values/index.ts'
+import type { Part } from './converter.ts'
 import { isEnvelope, JsonDecoder } from './json/decoder.ts'
 import { optionalBytes, optionalString } from './simple.ts'
 
-const JSON_START = /^\s*[[{"\-\dtfn]/
+/**
+ * A key such as `123` or `null` is text. Otherwise the keys of one topic would have different types, and `1.0` and `1`
+ * would be the same row in a table.
+ */
+const jsonStarts = { key: /^\s*[[{"]/, value: /^\s*[[{"\-\dtfn]/ }
 
 /**
  * An application's own object may also have the members `schema` and `payload`, but its `schema` is unlikely to look
@@ -17,7 +22,7 @@ const looksLikeSchema = (json: Json | undefined): boolean =>
     (json.has('optional') || json.get('type') === 'struct'))
 
 /** Returns a function that reads data as JSON with a schema, plain JSON, text or bytes, whichever fits first. */
-export function formatDetector(): (topic: string, data: Uint8Array) => TypedValue {
+export function formatDetector(part: Part): (topic: string, data: Uint8Array) => TypedValue {
   // A column that was set to NULL must not arrive as the column's default.
   const decoder = new JsonDecoder(false)
   return (topic, data) => {
@@ -26,7 +31,7 @@ export function formatDetector(): (topic: string, data: Uint8Array) => TypedValu
     if (repeated !== undefined) return repeated
     if (bytes.includes(0) || !isUtf8(bytes)) return { schema: optionalBytes, value: bytes }
     const text = bytes.toString()
-    const json = JSON_START.test(text) ? parseJson(text.replace(/^\uFEFF/, '')) : undefined
+    const json = jsonStarts[part].test(text) ? parseJson(text.replace(/^\uFEFF/, '')) : undefined
     if (!json?.ok) return { schema: optionalString, value: text }
     if (isEnvelope(json.value) && looksLikeSchema(json.value.get('schema'))) return decoder.readEnvelope(json.value)
     return { schema: null, value: json.value }

@@ -39,7 +39,7 @@ export function openConverter(config: Config, part: Part, call: Call): Converter
     marksOptional: isOn('optional.for.nullables')
   }
   if (kind === 'auto')
-    return { ...bytesConverter, decode: registryDecoder({ ...options, accepts: formatDetector() }, call) }
+    return { ...bytesConverter, decode: registryDecoder({ ...options, accepts: formatDetector(part) }, call) }
   const registration = {
     strategy: config.string(`${key}.${part}.subject.name.strategy`),
     normalize: isOn('normalize.schemas'),

@@ -1,7 +1,8 @@
 import { describe, expect, test } from '@jest/globals'
+import { openConverter } from '../../src/converters/open.ts'
 import type { Schema } from '../../src/kit/index.ts'
 import { plainJson, type TypedValue } from '../../src/values/index.ts'
-import { converterOf } from '../support/conversion.ts'
+import { configWith, converterOf, FakeRegistry } from '../support/conversion.ts'
 
 const JSON_CONVERTER = 'org.apache.kafka.connect.json.JsonConverter'
 const decimal =
@@ -85,5 +86,13 @@ describe('a sink without a converter', () => {
   ])('detects the format of input %#', async (bytes, type, json) => {
     const read = await converterOf('auto').decode('a', bytes, [])
     expect([read.schema?.type, printed(read)]).toEqual([type, json])
+  })
+
+  test.each([
+    ...['123', '-1.0', '1e3', 'true', 'null'].map((text) => [text, `"${text}"`]),
+    ...['"a"', '{"id":1}', '[1,2]'].map((json) => [json, json])
+  ])('reads the key %s as %s', async (text, json) => {
+    const converter = openConverter(configWith({}), 'key', new FakeRegistry().call)
+    expect(printed(await converter.decode('a', Buffer.from(text), []))).toBe(json)
   })
 })
