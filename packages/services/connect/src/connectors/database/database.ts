@@ -62,7 +62,7 @@ export interface RowSet {
 
 export type Permission = 'SELECT' | 'INSERT' | 'UPDATE' | 'DELETE'
 
-/** One connection. The methods that take a RowSet, and `commit`, reject with a RecordError if a row is at fault. */
+/** One connection. The methods that change rows, and `commit`, reject with a RecordError if a record is at fault. */
 export interface Database {
   /** Quotes the parts of a name and joins them with dots. */
   quote(...parts: readonly (string | undefined)[]): string
@@ -86,6 +86,7 @@ export interface Database {
   /** Returns the rows whose key is not in the table. */
   update(set: RowSet): Promise<Row[]>
   delete(set: RowSet): Promise<void>
+  deleteAll(table: Table): Promise<void>
   commit(): Promise<void>
   close(): Promise<void>
 }

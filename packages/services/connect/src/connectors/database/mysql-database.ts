@@ -24,8 +24,10 @@ const kinds: readonly (readonly [RegExp, ColumnKind])[] = [
   [/^json$/, 'json']
 ]
 
-/** Errors about a row whose SQLSTATE is not in class 22 (data) or 23 (constraints). */
-const rowErrors = new Set([1118, 1265, 1364, 1366, 1369, 1526, 3819])
+/** The SQLSTATE classes of data errors, of constraints, and of the errors that a trigger signals by convention. */
+const ROW_STATES = /^(?:22|23|45)/
+/** Errors about a row with another SQLSTATE. 1643 and 1644 are the default numbers of a trigger's SIGNAL. */
+const rowErrors = new Set([1118, 1265, 1364, 1366, 1369, 1526, 1643, 1644, 3819])
 /** Even in strict mode, MySQL reports some truncations and conversions of a value only as warnings or notes. */
 const lossWarnings = new Set(['1264', '1265', '1292', '1366'])
 const accessErrors = new Set([1044, 1049, 1142, 1143])
@@ -195,6 +197,11 @@ export class MysqlDatabase implements Database {
     }
   }
 
+  /** TRUNCATE would commit the transaction. */
+  async deleteAll(table: Table): Promise<void> {
+    await this.#write(`DELETE FROM ${this.#nameOf(table)}`)
+  }
+
   async commit(): Promise<void> {
     await this.query('COMMIT')
   }
@@ -257,7 +264,7 @@ export class MysqlDatabase implements Database {
     }
     const { count, warningCount } = await this.#connection.query(sql).catch((error: MysqlError) => {
       if (error.errno === SUBQUERY_ROWS) throw new RecordError('Another row has the same value in a unique index.')
-      const isAboutRow = /^2[23]/.test(error.sqlState ?? '') || rowErrors.has(error.errno!)
+      const isAboutRow = ROW_STATES.test(error.sqlState ?? '') || rowErrors.has(error.errno!)
       throw isAboutRow ? new RecordError(error.message, { cause: error }) : error
     })
     if (warningCount === 0) return count

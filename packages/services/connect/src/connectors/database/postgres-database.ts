@@ -62,9 +62,14 @@ const UNIQUE_KEYS = `SELECT (SELECT json_agg(attname) FROM pg_attribute
 
 /**
  * The SQLSTATEs that a bad row causes: class 22 (data), class 23 (constraints), 21000 (the same key twice in one
- * statement) and 44000 (a view's check option).
+ * statement), 44000 (a view's check option), and the errors of a trigger's code: 27000, 38000 and class P0.
  */
-const ROW_CODES = /^(?:22|23|21000|44000)/
+const ROW_CODES = /^(?:22|23|21000|44000|27000|38000|P0)/
+/**
+ * A trigger can RAISE any SQLSTATE, including its own. It rejects the row unless it chooses one that describes the
+ * connection, the transaction, the permissions or the server.
+ */
+const TARGET_CODES = /^(?:08|25|28|40|42501|5[3578]|XX)/
 /**
  * SQLSTATE 54000 means that a row is too large only if one of these server routines raised it. The same code is also
  * used when transaction ids have run out.
@@ -73,7 +78,8 @@ const SIZE_CHECKS = /^(?:index_form_tuple|_bt_check_third_page|RelationGetBuffer
 
 function classified(error: PostgresError, set?: RowSet): never {
   const { code = '', routine = '', message, detail } = error
-  const isAboutRow = ROW_CODES.test(code) || (code === '54000' && SIZE_CHECKS.test(routine))
+  const isRaised = routine === 'exec_stmt_raise' && !TARGET_CODES.test(code)
+  const isAboutRow = isRaised || ROW_CODES.test(code) || (code === '54000' && SIZE_CHECKS.test(routine))
   if (!isAboutRow) throw error
   const text = detail === undefined ? message : `${message}. ${detail}`
   throw new RecordError(set && code.startsWith('22') ? withPlace(text, code, set) : text, { cause: error })
@@ -189,6 +195,10 @@ export class PostgresDatabase implements Database {
 
   async delete(set: RowSet): Promise<void> {
     await this.#write(set, `DELETE FROM ${this.#nameOf(set)} USING ${sourceOf(set)} WHERE ${this.#match(set)}`)
+  }
+
+  async deleteAll({ name }: Table): Promise<void> {
+    await this.query(`DELETE FROM ${this.quote(name.schema, name.table)}`).catch(classified)
   }
 
   /** Deferred constraints are checked here. */

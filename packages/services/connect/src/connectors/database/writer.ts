@@ -108,10 +108,8 @@ export class DatabaseWriter implements SinkWriter {
 
   async #run(step: Step, counts: Counts): Promise<void> {
     const database = this.#database
-    if (step.action === 'truncate') {
-      // In MySQL, TRUNCATE would commit the transaction.
-      await database.query(`DELETE FROM ${database.quote(step.table.name.schema, step.table.name.table)}`)
-    } else if (step.action === 'update') counts.unmatchedUpdates += (await database.update(step.set)).length
+    if (step.action === 'truncate') await database.deleteAll(step.table)
+    else if (step.action === 'update') counts.unmatchedUpdates += (await database.update(step.set)).length
     else if (step.action === 'patch') {
       // An upsert would fail if a column that it leaves out is NOT NULL, even if the row exists.
       const rows = this.#isUpsert ? await database.update(step.set) : step.set.rows
