@@ -15,6 +15,7 @@ const RUNS_MAX = 200_000
 export interface FileSet {
   readonly first: number
   readonly files: ReadonlyMap<string, OpenFile>
+  readonly gaps: readonly number[]
   readonly sizeBytes: number
   readonly formatSettings: FormatSettings
   readonly format: FileFormat
@@ -52,13 +53,20 @@ export class GrowingSet implements FileSet {
   #records = 0
   #runs = 0
   #last: OpenFile | undefined
+  #next: number
+  readonly #gaps: number[] = []
 
   constructor(parts: FileSetParts, first: number, deadlineMs: number) {
     this.#parts = parts
-    this.first = first
+    this.first = this.#next = first
     this.deadlineMs = deadlineMs
     this.formatSettings = parts.settings.format
     this.format = parts.format
+  }
+
+  /** Offsets after the last record can be part of the set's range too. */
+  get gaps(): readonly number[] {
+    return [...this.#gaps, this.#next]
   }
 
   /** Whether a record with this time belongs to the next set. */
@@ -74,16 +82,20 @@ export class GrowingSet implements FileSet {
       file = new OpenFile(`${directory}/${layout.fileNameOf(record.origin)}`, spool)
       this.files.set(key, file)
     }
-    const startsRun = file !== this.#last
+    const { offset } = record.origin
+    const followsGap = offset > this.#next
+    if (followsGap) this.#gaps.push(this.#next)
+    this.#next = offset + 1
+    const startsRun = followsGap || file !== this.#last
     if (startsRun) this.#runs++
     this.#last = file
     if (Number.isNaN(this.#firstTimeMs)) this.#firstTimeMs = timeMs
-    this.sizeBytes += file.add(row, startsRun ? record.origin.offset : undefined)
+    this.sizeBytes += file.add(row, startsRun ? offset : undefined)
     this.isFull =
       ++this.#records >= settings.limits.records ||
       file.sizeBytes >= settings.limits.fileBytes ||
       this.files.size >= FILES_MAX ||
-      this.#runs >= RUNS_MAX
+      this.#runs + this.#gaps.length >= RUNS_MAX
     return file
   }
 }
@@ -92,17 +104,19 @@ export class GrowingSet implements FileSet {
 export class PlannedSet implements FileSet {
   readonly first: number
   readonly plan: Plan
+  readonly gaps: readonly number[]
   readonly files = new Map<string, OpenFile>()
   readonly formatSettings: FormatSettings
   readonly format: FileFormat
   sizeBytes = 0
   readonly #missing: ReadonlySet<PlannedFile>
   readonly #spool: Spool
-  readonly #fileOf: (offset: number) => PlannedFile
+  readonly #fileOf: (offset: number) => PlannedFile | undefined
 
   constructor(first: number, plan: Plan, missing: ReadonlySet<PlannedFile>, spool: Spool) {
     this.first = first
     this.plan = plan
+    this.gaps = plan.gaps ?? []
     this.formatSettings = plan.format
     this.format = openFormat(plan.format)
     this.#missing = missing
@@ -110,10 +124,15 @@ export class PlannedSet implements FileSet {
     this.#fileOf = fileFinder(plan)
   }
 
-  /** Returns undefined if the record's file has already been written. */
-  add({ record, row }: PreparedRecord): OpenFile | undefined {
-    const planned = this.#fileOf(record.origin.offset)
-    if (!this.#missing.has(planned)) return undefined
+  /** Whether a previous task has dealt with this offset, by writing its file or by leaving it out of the plan. */
+  isDone(offset: number): boolean {
+    if (offset >= this.plan.end) return false
+    const planned = this.#fileOf(offset)
+    return planned === undefined || !this.#missing.has(planned)
+  }
+
+  add({ record, row }: PreparedRecord): OpenFile {
+    const planned = this.#fileOf(record.origin.offset)!
     let file = this.files.get(planned.path)
     if (file === undefined) this.files.set(planned.path, (file = new OpenFile(planned.path, this.#spool)))
     this.sizeBytes += file.add(row)

@@ -63,7 +63,7 @@ export class FileWriter implements SinkWriter {
   }
 
   async write({ records, ends }: SinkBatch): Promise<KafkaOffset[]> {
-    this.#add(records)
+    this.#add(records.filter(({ origin }) => !this.#partitionOf(origin).isDone(origin.offset)))
     await this.#parts.spool.relieve()
     for (const end of ends) this.#partitionOf(end).advance(end.offset)
     this.#closeDue()
@@ -90,7 +90,7 @@ export class FileWriter implements SinkWriter {
     const partitions = kept.map(({ origin }) => this.#partitionOf(origin))
     const prepared = kept.map((record, at) => partitions[at]!.prepare(record, nowMs))
     const touched = new Set(prepared.map((record, at) => partitions[at]!.add(record, nowMs)))
-    for (const file of touched) file?.spool()
+    for (const file of touched) file.spool()
     this.#figures.tombstonesIgnored += records.length - kept.length
   }
 

@@ -28,6 +28,10 @@ export class PartitionFiles {
     return (this.closed[0]?.set ?? this.open)?.first ?? this.#next
   }
 
+  isDone(offset: number): boolean {
+    return this.open instanceof PlannedSet && this.open.isDone(offset)
+  }
+
   /** Validates and converts a record without side effects. Throws a RecordError if the record cannot be written. */
   prepare(record: SinkRecord, nowMs: number): PreparedRecord {
     if (this.open instanceof PlannedSet && record.origin.offset < this.open.plan.end) {
@@ -39,8 +43,8 @@ export class PartitionFiles {
     return { record, row: format.prepare(rowOf(record)), timeMs, directory: layout.directoryOf(record, timeMs) }
   }
 
-  /** Returns the file to which the record was added, or undefined if a previous task has already written its file. */
-  add(prepared: PreparedRecord, nowMs: number): OpenFile | undefined {
+  /** Returns the file to which the record was added. */
+  add(prepared: PreparedRecord, nowMs: number): OpenFile {
     const { offset } = prepared.record.origin
     this.advance(offset)
     if (this.open instanceof PlannedSet) return this.open.add(prepared)

@@ -22,6 +22,8 @@ export interface Plan {
   /** Identifies the temporary files of the task that committed the plan. */
   readonly tag: string
   readonly files: readonly PlannedFile[]
+  /** The first offset of each run that belongs to no file, for example because its records were rejected. */
+  readonly gaps?: readonly number[]
 }
 
 /** A partition's entry in the connector's state. */
@@ -38,6 +40,7 @@ export interface Progress {
 
 const mapStarts = (plan: Plan, change: (starts: readonly number[]) => number[]): Plan => ({
   ...plan,
+  gaps: change(plan.gaps ?? []),
   files: plan.files.map((file) => ({ ...file, starts: change(file.starts) }))
 })
 
@@ -58,12 +61,16 @@ export function parseProgress(text: string): Progress {
   return { ...rest, plan: mapStarts(compact, sums) }
 }
 
-/** Returns a function that finds the file of an offset. Offsets before the first run belong to the first file. */
-export function fileFinder({ files }: Plan): (offset: number) => PlannedFile {
-  const runs = files.flatMap((file) => file.starts.map((start) => ({ start, file }))).sort((a, b) => a.start - b.start)
+/** Returns a function that finds the file of an offset, or undefined if the plan leaves the offset out. */
+export function fileFinder({ files, gaps = [] }: Plan): (offset: number) => PlannedFile | undefined {
+  const runs = [
+    ...files.flatMap((file) => file.starts.map((start) => ({ start, file }))),
+    ...gaps.map((start) => ({ start, file: undefined }))
+  ].sort((a, b) => a.start - b.start)
   let at = 0
-  // The offsets increase, so the search continues from the previous result.
+  // The search continues from the previous result, which is near. It goes back when a batch is bisected.
   return (offset) => {
+    while (at > 0 && runs[at]!.start > offset) at--
     while ((runs[at + 1]?.start ?? Infinity) <= offset) at++
     return runs[at]!.file
   }

@@ -52,7 +52,7 @@ export async function publish(
   return uploads.map(({ file }) => file.path)
 }
 
-async function encode(set: FileSet, uploads: Upload[]): Promise<Pick<Plan, 'format' | 'files'>> {
+async function encode(set: FileSet, uploads: Upload[]): Promise<Pick<Plan, 'format' | 'files' | 'gaps'>> {
   const files = new Map(set.plan?.files.map((file) => [file.path, file]))
   for (const open of set.files.values()) {
     const { encoded, starts } = await encoding
@@ -68,7 +68,7 @@ async function encode(set: FileSet, uploads: Upload[]): Promise<Pick<Plan, 'form
     files.set(file.path, file)
     uploads.push({ file, encoded })
   }
-  return { format: set.formatSettings, files: [...files.values()] }
+  return { format: set.formatSettings, files: [...files.values()], gaps: set.gaps }
 }
 
 /** Removes the temporary files of the task that committed the plan, and returns the files that it did not write. */

@@ -16,7 +16,7 @@ const written = (world: World) =>
 const hourly = { 'partition.by': 'hour', 'file.max.records': '10' }
 
 /** Reads the log to its end, and waits until the last files are due. */
-async function run(world: World, config: Record<string, string>, options: TaskOptions = {}, records = log, size = 4) {
+async function run(world: World, config: Record<string, string>, options: TaskOptions = {}, records: readonly SinkRecord[] = log, size = 4) {
   const { position, write } = await world.start(config, options)
   const rest = records.filter(({ origin }) => origin.offset >= position)
   for (let at = 0; at < rest.length; at += size) await write(rest.slice(at, at + size))
@@ -99,6 +99,22 @@ test('a predecessor that was frozen at any step writes no duplicates, whenever i
       expect(written(world)).toEqual(offsetsOf(log))
     }
   }
+})
+
+describe('a successor leaves a record out of a planned file', () => {
+  const config = { 'partition.by': 'day' }
+  const withBad = (bad: Partial<SinkRecord>) => [0, 1, 2, 3, 4].map((at) => recordOf(at, [1, 4].includes(at) ? bad : {}))
+
+  test.each([
+    ['if the writer has rejected it', withBad({ timestamp: -1 }), withBad({ timestamp: -1 }), 2],
+    ['if a converter has rejected it', [0, 2, 3].map((at) => recordOf(at)), recordsOf(0, 5), 0]
+  ])('%s', async (_, first, again, rejections) => {
+    const world = new World()
+    await expect(run(world, config, dyingAt(1), first)).rejects.toThrow('killed')
+    await expect(run(world, config, dyingAt(1), again)).rejects.toThrow('killed')
+    await run(world, config, {}, again)
+    expect([written(world), world.rejected.length]).toEqual([[0, 2, 3], rejections])
+  })
 })
 
 test('a planned file keeps its format after the config has changed', async () => {
