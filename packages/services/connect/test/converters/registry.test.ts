@@ -3,9 +3,10 @@ import avsc from 'avsc'
 import { framePayload, readPayload, type SchemaType } from '@gregor/schemas'
 import { checkCompatibility, compileCodec } from '@gregor/schemas/engine'
 import { seededRandom } from '../../../../../test/support/seeded-random.ts'
+import { columnType } from '../../src/connectors/database/rows/column-types.ts'
 import { logicalTypes, RecordError, type Schema, type StructSchema, type Value } from '../../src/kit/index.ts'
 import { openTransforms } from '../../src/transforms/open.ts'
-import { decimalBytes, plainJson, textDecimalSchema } from '../../src/values/index.ts'
+import { decimalBytes, inUtc, plainJson, textDecimalSchema } from '../../src/values/index.ts'
 import { configWith, converterOf, FakeRegistry } from '../support/conversion.ts'
 import { DataGenerator } from '../support/generated-data.ts'
 
@@ -107,6 +108,35 @@ describe.each(['avro', 'protobuf', 'json-schema'])('the converter %s', (name) =>
 
   test('keeps a null in a field that has a default', async () => {
     expect((await roundTrip(name, envelope, change)).json).toContain('"status":null')
+  })
+})
+
+describe.each([
+  ['Timestamp', 'int64', 'local-timestamp-millis', 'timestamp'],
+  ['MicroTimestamp', 'int64', 'local-timestamp-micros', 'timestamp'],
+  ['NanoTimestamp', 'int64', 'local-timestamp-nanos', 'timestamp'],
+  ['MicroTimestamp', 'int64', 'timestamp-micros', 'timestamptz'],
+  ['NanoTimestamp', 'int64', 'timestamp-nanos', 'timestamptz'],
+  ['Date', 'int32', 'date', 'date'],
+  ['Time', 'int32', 'time-millis', 'time'],
+  ['MicroTime', 'int64', 'time-micros', 'time']
+] as const)("Debezium's %s in an %s that means %s", (name, type, logicalType, column) => {
+  const zone = column === 'timestamptz' && { parameters: inUtc }
+  const at: Schema = { type, optional: true, name: `io.debezium.time.${name}`, ...zone }
+  const schema = { ...envelope, fields: [{ name: 'at', schema: at }] }
+
+  test.each(['avro', 'protobuf'])('keeps its type through %s', async (converter) => {
+    expect(((await roundTrip(converter, schema, [1])).read.schema as StructSchema).fields).toEqual(schema.fields)
+  })
+
+  test('has its Avro logical type only under the short name', async () => {
+    expect((await roundTrip('avro', schema, [1])).source.text).toContain(`"logicalType":"${logicalType}"`)
+    expect((await roundTrip(AVRO, schema, [1])).source.text).not.toContain('logicalType')
+  })
+
+  test(`becomes a ${column} column if it has only the Avro logical type`, async () => {
+    const text = JSON.stringify({ type: type === 'int32' ? 'int' : 'long', logicalType })
+    expect(columnType('postgres', (await readWith('auto', 'AVRO', text, '1')).schema, 1, false)).toBe(column)
   })
 })
 

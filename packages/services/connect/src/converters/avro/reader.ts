@@ -92,7 +92,9 @@ class AvroMapper {
     const logicalName = (this.#options.isNative ? nativeNames : connectNames)[logicalType]
     const zone = logicalName !== undefined && /^long timestamp-(?:micros|nanos)$/.test(logicalType) ? inUtc : {}
     const ownName = 'name' in type && !type.name.startsWith(`${NAMESPACE}.ConnectDefault`) ? type.name : undefined
-    const name = schema.name ?? logicalName ?? textOf(properties.get('connect.name')) ?? ownName
+    const connectName = textOf(properties.get('connect.name'))
+    const isDebezium = this.#options.isNative && connectName?.startsWith('io.debezium.time.') === true
+    const name = schema.name ?? (isDebezium ? connectName : logicalName) ?? connectName ?? ownName
     const [version, doc] = ['connect.version', 'connect.doc'].map((key) => textOf(properties.get(key)))
     const parameters = { ...schema.parameters, ...zone, ...parametersOf(properties.get('connect.parameters')) }
     const fallback = fieldDefault ?? properties.get('connect.default')

@@ -1,5 +1,5 @@
 import { logicalTypes, RecordError, type Schema, type Value } from '../../kit/index.ts'
-import { bufferOf, scaleOf } from '../../values/index.ts'
+import { bufferOf, isInstant, scaleOf, temporalOf } from '../../values/index.ts'
 import { type FormatOptions, validName } from '../registry/format.ts'
 
 export const NAMESPACE = 'io.confluent.connect.avro'
@@ -23,6 +23,16 @@ const logicalNames = new Map<string | undefined, string>([
   [logicalTypes.time, 'time-millis'],
   [logicalTypes.timestamp, 'timestamp-millis']
 ])
+
+/** Confluent's converter gives only Connect's own types a logical type, so other readers see Debezium's as integers. */
+function nativeLogicalName(schema: Schema): string | undefined {
+  const temporal = temporalOf(schema)
+  if (temporal === undefined || temporal.kind === 'date') return temporal?.kind
+  const unit = temporal.nanos === 1n ? 'nanos' : temporal.nanos === 1000n ? 'micros' : 'millis'
+  if (temporal.kind === 'timestamp') return `${isInstant(schema) ? '' : 'local-'}timestamp-${unit}`
+  // Avro has no time of day in nanoseconds.
+  return unit === 'nanos' ? undefined : `time-${unit}`
+}
 
 /** An Avro map needs string keys, so a map with other keys becomes an array of entries. */
 export const hasStringKeys = ({ keys }: { readonly keys: Schema }): boolean => keys.type === 'string' && !keys.optional
@@ -70,7 +80,7 @@ export class AvroSchemaPrinter {
       'connect.default': hasDefault(schema) ? this.#value(schema, schema.default!) : undefined,
       'connect.name': json(schema.name),
       'connect.type': schema.type === 'int8' || schema.type === 'int16' ? json(schema.type) : undefined,
-      logicalType: json(logicalNames.get(schema.name))
+      logicalType: json(this.#options.isNative ? nativeLogicalName(schema) : logicalNames.get(schema.name))
     }
     if (schema.type === 'struct') return this.#record(this.fullName(schema.name), schema.fields, metadata)
     if (schema.type === 'array') return object({ type: '"array"', items: this.print(schema.items), ...metadata })
