@@ -22,12 +22,13 @@ interface Results {
 
 /** Connects to the external system from a new process, because a broker never loads a driver. */
 export function callChild<Method extends keyof Results>(
-  { node, signal }: HttpRequest,
+  request: HttpRequest,
   method: Method,
   resolved: ResolvedConfig
 ): Promise<Results[Method]> {
+  const { node, signal } = request
   return node.part(processes).run(async () => {
-    const call: ValidationCall = { name: resolved.config['name']!, ...(await childSettings(node, resolved)) }
+    const call: ValidationCall = { name: resolved.config['name']!, ...(await childSettings(request, resolved)) }
     signal.throwIfAborted()
     const entry = entryFile('validation-process')
     const child = startChild({ entry, caller: undefined, clientId: 'connect', handlers: {}, memoryBytes: MEMORY_BYTES })

@@ -1,7 +1,7 @@
 import { adminPort } from '@gregor/admin'
 import { quorumState } from '@gregor/admin/brokers'
 import { type HostPort, within } from '@gregor/base'
-import type { HttpNode, Part } from '@gregor/http'
+import type { HttpNode, HttpRequest, Part } from '@gregor/http'
 import type { ConnectorJob } from '../config/index.ts'
 import type { ChildSettings } from '../runtime/calls.ts'
 import type { SafetySettings } from '../safety/settings.ts'
@@ -16,20 +16,30 @@ const LOOKUP_MS = 500
 
 const DEFAULT_ADMIN_PORT = 9644
 
+type Asker = Pick<HttpRequest, 'node'>
+type AdminPorts = ReadonlyMap<number, number>
+
+const lookups = new WeakMap<Asker, Promise<AdminPorts>>()
+
 /** The last known admin port of each other node. The metadata does not contain them. */
 const adminPorts: Part<Map<number, number>> = { open: () => new Map() }
 
 export const resolveOn = (node: HttpNode, config: ConnectorJob['config']): Promise<ResolvedConfig> =>
   resolveSecrets(config, secretSources(node.config.values['connect.secrets.dir']))
 
-export async function childSettings(node: HttpNode, { config, secrets }: ResolvedConfig): Promise<ChildSettings> {
-  return { config, secrets, safety: await safetyOf(node) }
+export async function childSettings(asker: Asker, { config, secrets }: ResolvedConfig): Promise<ChildSettings> {
+  return { config, secrets, safety: safetyOf(asker.node, await adminPortsFor(asker)) }
 }
 
-export async function safetyOf(node: HttpNode): Promise<SafetySettings> {
+/** Looks the ports up once for each request, because several steps of a validation need them. */
+export function adminPortsFor(asker: Asker): Promise<AdminPorts> {
+  if (!lookups.has(asker)) lookups.set(asker, otherAdminPorts(asker.node))
+  return lookups.get(asker)!
+}
+
+function safetyOf(node: HttpNode, known: AdminPorts): SafetySettings {
   const { values } = node.config
   const { brokers, quorumMembers } = node.metadata.image
-  const known = await otherAdminPorts(node)
   const httpPorts = [values['schema.registry.port'], values['rest.port'], values['connect.port']]
   const ofBrokers = [...brokers.values()].flatMap(({ id, endpoints, rpcHost, rpcPort }): HostPort[] => {
     const own = [...endpoints, { host: rpcHost, port: rpcPort }]
@@ -53,10 +63,10 @@ export async function safetyOf(node: HttpNode): Promise<SafetySettings> {
   }
 }
 
-async function otherAdminPorts(node: HttpNode): Promise<ReadonlyMap<number, number>> {
+async function otherAdminPorts(node: HttpNode): Promise<AdminPorts> {
   const known = node.part(adminPorts)
   const session = node.self.openSession({ clientId: 'connect' })
-  const lookups = [...node.metadata.image.brokers.values()]
+  const ofBrokers = [...node.metadata.image.brokers.values()]
     .filter(({ id, fenced }) => id !== node.nodeId && !fenced)
     .map(async ({ id }) => known.set(id, (await adminPort(session.cluster, id)) ?? -1))
   const ofController = async (): Promise<void> => {
@@ -65,7 +75,7 @@ async function otherAdminPorts(node: HttpNode): Promise<ReadonlyMap<number, numb
     for (const { id, adminPort: port } of (await quorumState(session.cluster)).members)
       if (port !== null) known.set(id, port)
   }
-  await within(node.scheduler, LOOKUP_MS, Promise.allSettled([...lookups, ofController()]))
+  await within(node.scheduler, LOOKUP_MS, Promise.allSettled([...ofBrokers, ofController()]))
   session.close()
   return known
 }

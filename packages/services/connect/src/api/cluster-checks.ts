@@ -2,7 +2,7 @@ import type { HostPort } from '@gregor/base'
 import type { HttpRequest } from '@gregor/http'
 import { isRegistryUrlKey } from '../converters/keys.ts'
 import type { Config, Plugin, Problem } from '../kit/index.ts'
-import { safetyOf } from './child-settings.ts'
+import { adminPortsFor } from './child-settings.ts'
 
 const loopbackHosts = new Set(['localhost', '127.0.0.1', '::1'])
 
@@ -21,16 +21,35 @@ function deadLetterProblems({ node }: HttpRequest, config: Config): Problem[] {
 }
 
 /** Confluent's converters require the URL, so it is accepted if it names the registry that the connector will use. */
-async function registryProblems({ node, origin }: HttpRequest, config: Config): Promise<Problem[]> {
+async function registryProblems(request: HttpRequest, config: Config): Promise<Problem[]> {
   const keys = [...config.given.keys()].filter((key) => isRegistryUrlKey(key))
   if (keys.length === 0) return []
-  const own = [...addressesIn(origin), ...(await safetyOf(node)).clusterAddresses]
+  const own = await registryAddresses(request)
   const isOwn = (url: string): boolean =>
     addressesIn(url).some(({ host, port }) => own.some((to) => to.port === port && hostOf(to.host) === hostOf(host)))
   return keys.flatMap((key) => {
-    const message = `Connectors always use the schema registry of this cluster, but ${key} is not an address of this cluster. Remove the key. If the schemas are in another registry, import them first, because the same id means a different schema there.`
+    const message = `Connectors always use the schema registry of this cluster, but ${key} is not an address of that registry. Remove the key. If the schemas are in another registry, import them first, because the same id means a different schema there.`
     return config.list(key).every((url) => isOwn(url)) ? [] : [{ key, message }]
   })
+}
+
+/** The registry is served on the admin port and on two optional ports, but not on `connect.port`. */
+async function registryAddresses(request: HttpRequest): Promise<HostPort[]> {
+  const { node, origin } = request
+  const { values } = node.config
+  const adminPorts = await adminPortsFor(request)
+  const ofBrokers = [...node.metadata.image.brokers.values()].flatMap(({ id, endpoints, rpcHost }) => {
+    const isSelf = id === node.nodeId
+    const hosts = [...endpoints.map(({ host }) => host), rpcHost, ...(isSelf ? [''] : [])]
+    const adminPort = (isSelf ? values['admin.port'] : adminPorts.get(id)) ?? -1
+    const ports = [adminPort, values['schema.registry.port'], values['rest.port']]
+    return hosts.flatMap((host) => ports.map((port) => ({ host, port })))
+  })
+  // The client may know this broker by another name, or reach it through a proxy.
+  const ofRequest = addressesIn(origin).flatMap(({ host, port }) =>
+    [port, ...ofBrokers.filter((own) => own.host === '').map((own) => own.port)].map((one) => ({ host, port: one }))
+  )
+  return [...ofBrokers, ...ofRequest.filter(({ port }) => port !== values['connect.port'])]
 }
 
 /** Returns no address if the URL is invalid. */

@@ -25,5 +25,5 @@ async function settingsOf({ node, job, maskWith }: JobRun): Promise<ChildSetting
     resolved.problems.length > 0 ? resolved.problems : checkConfig(new Map(Object.entries(resolved.config)))
   const error = problems.find(({ isWarning }) => isWarning !== true)
   if (error !== undefined) throw new Error(`The config is not valid on broker ${node.nodeId}. ${error.message}`)
-  return childSettings(node, resolved)
+  return childSettings({ node }, resolved)
 }
