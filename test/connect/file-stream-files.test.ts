@@ -51,6 +51,12 @@ test('continues at the saved position, and reads a line that is longer than a ch
   expect(await follow('long.txt', `é\n${long}\n`, { position: 3 }).next()).toEqual([[long], 600_004])
 })
 
+test('starts at the beginning if the stored offset has no position', async () => {
+  writeFileSync(join(root, 'unplaced.txt'), 'a\n')
+  const source = fileStreamSource.read(contextFor('unplaced.txt'), [{ partition: { filename: 'unplaced.txt' }, offset: {} }])
+  expect((await source[Symbol.asyncIterator]().next()).value).toMatchObject({ records: [{ value: 'a' }] })
+})
+
 test('waits for a file that does not exist yet', async () => {
   const { context, next } = follow('late.txt', undefined)
   expect(await fileStreamSource.validate(context)).toMatchObject([{ isWarning: true }])

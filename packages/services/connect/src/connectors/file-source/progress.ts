@@ -26,11 +26,12 @@ export const offsetOf = (file: string, progress: Progress | undefined): SourceOf
 /** Offsets are checked, because users can alter them through the API. */
 export function progressOf({ partition: { file }, offset }: SourceOffset): [string, Progress] {
   const { state, decimalMark, ...fields } = offset ?? {}
-  const numbers = Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, Number(value)]))
+  const numbers = Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, Number(value ?? NaN)]))
   const isValid =
     ['reading', 'done', 'failed'].includes(String(state)) &&
     Object.values(numbers).every(Number.isSafeInteger) &&
-    ['size', 'modifiedMs', 'byte', 'line'].every((name) => name in numbers)
+    ['size', 'modifiedMs', 'byte', 'line'].every((name) => name in numbers) &&
+    Math.min(numbers['size']!, numbers['byte']!, numbers['line']!) >= 0
   if (typeof file !== 'string' || !isValid)
     throw new Error(
       `The offset of the file ${String(file)} is malformed. It needs state, size, modifiedMs, byte and line.`

@@ -57,7 +57,7 @@ export function positionOf(config: Config, offsets: readonly SourceOffset[]): Po
       ? {
           txId: integer('txId'),
           lsn: integer('lsn_proc', 'lsn'),
-          count: Number(offset['lsn_events_processed'] ?? 1),
+          count: (offset['lsn_events_processed'] ?? null) === null ? 1 : integer('lsn_events_processed'),
           operation
         }
       : undefined,

@@ -25,7 +25,8 @@ export const fileStreamSource: Source = { validate: (context) => validateFile(co
 
 function savedPosition(filename: string, offsets: readonly SourceOffset[]): number {
   const offset = offsets.find(({ partition }) => partition['filename'] === filename)?.offset
-  return offset ? positionIn(offset) : 0
+  // Like Kafka's connector, the task starts at 0 without a position, although the offsets API requires one.
+  return positionIn({ position: offset?.['position'] ?? 0 })
 }
 
 async function* read(context: TaskContext, offsets: readonly SourceOffset[]): AsyncGenerator<SourceBatch> {
