@@ -89,7 +89,7 @@ export class Capture {
       await publish(database, config, plan)
       // The previous task may have ended before its temporary slot was ready. A resumed snapshot must not need a
       // spare slot, so this waits for the open transactions directly.
-      if (saved.snapshot?.tables) await this.#awaitOpenTransactions(database)
+      if (saved.snapshot?.tables) await this.#awaitOpenTransactions(new Catalog(database))
       return saved
     }
     const tables = new Set([...(saved.snapshot?.tables ?? []), ...plan.additions.map(({ oid }) => oid)])
@@ -103,12 +103,10 @@ export class Capture {
     return position
   }
 
-  async #awaitOpenTransactions(database: Session): Promise<void> {
+  async #awaitOpenTransactions(catalog: Catalog): Promise<void> {
     const { pause, stopping } = this.#context
-    const list = async (): Promise<string[]> =>
-      (await database.rows("SELECT transactionid FROM pg_locks WHERE locktype = 'transactionid'")).map(([id]) => id!)
-    const earlier = new Set(await list())
-    while ((await list()).some((id) => earlier.has(id))) {
+    const earlier = new Set(await catalog.openTransactions())
+    while ((await catalog.openTransactions()).some((id) => earlier.has(id))) {
       await pause(TRANSACTION_CHECK_INTERVAL_MS, stopping)
       stopping.throwIfAborted()
     }

@@ -111,10 +111,9 @@ export class Catalog {
   }
 
   /** A transaction holds the lock on its own ID until after its changes have become visible. */
-  async isInProgress(txId: number): Promise<boolean> {
-    const locks =
-      "SELECT 1 FROM pg_locks WHERE locktype = 'transactionid' AND transactionid = $1::text::xid AND granted"
-    return (await this.#database.rows(locks, [String(txId)])).length > 0
+  async openTransactions(): Promise<number[]> {
+    const locks = "SELECT transactionid FROM pg_locks WHERE locktype = 'transactionid' AND granted"
+    return (await this.#database.rows(locks)).map(([id]) => Number(id))
   }
 
   /** Generated columns are left out of the shape, because PostgreSQL does not publish their changes. */

@@ -91,7 +91,8 @@ export class ChangeReader {
   async #awaitVisibility(): Promise<void> {
     const txId = this.#transaction?.txId ?? null
     if (txId === null) return
-    for (let attempt = 0; attempt < VISIBILITY_ATTEMPTS && (await this.#catalog.isInProgress(txId)); attempt++)
+    const isOpen = async (): Promise<boolean> => (await this.#catalog.openTransactions()).includes(txId)
+    for (let attempt = 0; attempt < VISIBILITY_ATTEMPTS && (await isOpen()); attempt++)
       await this.#context.pause(VISIBILITY_PAUSE_MS)
   }
 
