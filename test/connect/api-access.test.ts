@@ -213,7 +213,7 @@ test('accepts the URL of a schema registry only if it belongs to this cluster', 
   const own = [1, 2].map((broker) => urlOf(cluster, broker))
   expect(await errorsWith(own.join())).toEqual([])
   expect(await errorsWith(own[1]!.replace('127.0.0.1', 'localhost'))).toEqual([])
-  const otherPorts = [`http://127.0.0.1:${connectPort}`, `http://${cluster.bootstrap[0]}`]
+  const otherPorts = [`http://127.0.0.1:${connectPort}`, `http://${cluster.bootstrap.split(',')[0]}`]
   for (const url of ['http://elsewhere.invalid:8081', `${own[0]},${hook['webhook.url']}`, 'registry', ...otherPorts])
     expect(await errorsWith(url)).toEqual([expect.stringContaining(`${key} is not an address of that registry`)])
 })

@@ -449,19 +449,22 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
       expect([failure.kind, await rowsOf('strict', 'id, needed')]).toEqual(['record', [['1', '1']]])
     })
 
-    test.each(['default', 'custom'])('rejects a row or a truncate for which a trigger raises a %s error', async (kind) => {
-      const table = `guarded_${kind}`
-      const state = kind === 'default' ? pick('P0001', '45000') : 'U0001'
-      const action = pick(`EXECUTE FUNCTION ${table}()`, `SIGNAL SQLSTATE '${state}' SET MESSAGE_TEXT = 'closed'`)
-      const routine = `CREATE FUNCTION ${table}() RETURNS trigger LANGUAGE plpgsql
+    test.each(['default', 'custom'])(
+      'rejects a row or a truncate for which a trigger raises a %s error',
+      async (kind) => {
+        const table = `guarded_${kind}`
+        const state = kind === 'default' ? pick('P0001', '45000') : 'U0001'
+        const action = pick(`EXECUTE FUNCTION ${table}()`, `SIGNAL SQLSTATE '${state}' SET MESSAGE_TEXT = 'closed'`)
+        const routine = `CREATE FUNCTION ${table}() RETURNS trigger LANGUAGE plpgsql
         AS $$BEGIN RAISE 'closed' USING ERRCODE = '${state}'; END$$;`
-      await define(`CREATE TABLE ${table} (id int PRIMARY KEY); INSERT INTO ${table} VALUES (1); ${pick(routine, '')}
+        await define(`CREATE TABLE ${table} (id int PRIMARY KEY); INSERT INTO ${table} VALUES (1); ${pick(routine, '')}
         CREATE TRIGGER ${table}_insert BEFORE INSERT ON ${table} FOR EACH ROW ${action};
         CREATE TRIGGER ${table}_delete BEFORE DELETE ON ${table} FOR EACH ROW ${action}`)
-      const task = await open(table, { ...upserts, 'truncate.enabled': 'true' })
-      for (const input of [event('c', 2, {}), event('t', 1)])
-        expect(await failureOf(task.write(input))).toEqual(badRecord(/closed/))
-    })
+        const task = await open(table, { ...upserts, 'truncate.enabled': 'true' })
+        for (const input of [event('c', 2, {}), event('t', 1)])
+          expect(await failureOf(task.write(input))).toEqual(badRecord(/closed/))
+      }
+    )
 
     test('rejects a duplicate key in insert mode', async () => {
       const task = await open('duplicated', { ...automatic, 'pk.mode': 'record_key' })

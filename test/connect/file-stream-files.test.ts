@@ -53,7 +53,9 @@ test('continues at the saved position, and reads a line that is longer than a ch
 
 test('starts at the beginning if the stored offset has no position', async () => {
   writeFileSync(join(root, 'unplaced.txt'), 'a\n')
-  const source = fileStreamSource.read(contextFor('unplaced.txt'), [{ partition: { filename: 'unplaced.txt' }, offset: {} }])
+  const source = fileStreamSource.read(contextFor('unplaced.txt'), [
+    { partition: { filename: 'unplaced.txt' }, offset: {} }
+  ])
   expect((await source[Symbol.asyncIterator]().next()).value).toMatchObject({ records: [{ value: 'a' }] })
 })
 

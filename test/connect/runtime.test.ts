@@ -140,6 +140,20 @@ describe('a sink task', () => {
     expect(committed!.partitions).toMatchObject([{ partition: 0, offset: '3' }])
   })
 
+  test.concurrent('is fenced when tasks.max no longer includes it', async () => {
+    const epochOfSecond = async () => {
+      const { json } = await http(`${urlOf(cluster, 1)}/admin/v1/transactions/__job.shrinking.1`)
+      return (json as { producerEpoch?: number }).producerEpoch
+    }
+    await createSink('shrinking', { topics: 'absent', 'tasks.max': '2' })
+    await until('the second task has started', async () => (await epochOfSecond()) !== undefined, 90_000)
+    // A running task could change its epoch itself.
+    await connect.ok('PUT /connectors/shrinking/stop')
+    const before = await epochOfSecond()
+    await connect.ok('PATCH /connectors/shrinking/config', { 'tasks.max': '1' })
+    expect(await epochOfSecond()).toBeGreaterThan(before!)
+  })
+
   test.concurrent('names the offset of a bad record, and writes it as a dead letter once errors are tolerated', async () => {
     await connect.createTopic('orders')
     await send('orders', ['1', '{oops', '3'])

@@ -19,7 +19,13 @@ describe.each<[string, OffsetFields, OffsetFields, OffsetFields[]]>([
     'postgres-source',
     { server: 'shop' },
     { lsn: 5 },
-    [{}, { lsn: '0/5' }, { lsn: -1 }, { lsn: 5, messageType: 'INSERT' }, { lsn: 5, messageType: 'INSERT', txId: 1, lsn_events_processed: 'x' }]
+    [
+      {},
+      { lsn: '0/5' },
+      { lsn: -1 },
+      { lsn: 5, messageType: 'INSERT' },
+      { lsn: 5, messageType: 'INSERT', txId: 1, lsn_events_processed: 'x' }
+    ]
   ]
 ])('the offset check of %s', (name, partition, offset, malformed) => {
   const { plugin, config } = configOf({ 'connector.class': name, 'topic.prefix': 'shop' })

@@ -110,7 +110,11 @@ function firstWideRow(filled: readonly SampleRow[]): Row {
   )
 }
 
-export function checkHeader({ line, cells: names }: Row, [first, ...others]: readonly SampleRow[], matchesSchema: boolean): void {
+export function checkHeader(
+  { line, cells: names }: Row,
+  [first, ...others]: readonly SampleRow[],
+  matchesSchema: boolean
+): void {
   const value = matchesSchema ? undefined : names.find((name) => isValue(name) || name.endsWith(':'))
   if (value !== undefined) {
     throw new CsvProblem(

@@ -16,7 +16,13 @@ const written = (world: World) =>
 const hourly = { 'partition.by': 'hour', 'file.max.records': '10' }
 
 /** Reads the log to its end, and waits until the last files are due. */
-async function run(world: World, config: Record<string, string>, options: TaskOptions = {}, records: readonly SinkRecord[] = log, size = 4) {
+async function run(
+  world: World,
+  config: Record<string, string>,
+  options: TaskOptions = {},
+  records: readonly SinkRecord[] = log,
+  size = 4
+) {
   const { position, write } = await world.start(config, options)
   const rest = records.filter(({ origin }) => origin.offset >= position)
   for (let at = 0; at < rest.length; at += size) await write(rest.slice(at, at + size))
@@ -103,7 +109,8 @@ test('a predecessor that was frozen at any step writes no duplicates, whenever i
 
 describe('a successor leaves a record out of a planned file', () => {
   const config = { 'partition.by': 'day' }
-  const withBad = (bad: Partial<SinkRecord>) => [0, 1, 2, 3, 4].map((at) => recordOf(at, [1, 4].includes(at) ? bad : {}))
+  const withBad = (bad: Partial<SinkRecord>) =>
+    [0, 1, 2, 3, 4].map((at) => recordOf(at, [1, 4].includes(at) ? bad : {}))
 
   test.each([
     ['if the writer has rejected it', withBad({ timestamp: -1 }), withBad({ timestamp: -1 }), 2],
