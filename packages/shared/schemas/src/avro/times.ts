@@ -23,8 +23,12 @@ export function timeUnitOf(type: AvroType): TimeUnit | undefined {
   return (type.kind === 'int' ? intUnits : longUnits).get(type.properties.get('logicalType'))
 }
 
-/** Prints a JSON string in ISO 8601 format. A value that is out of range is printed as a number. */
+/** Debezium writes PostgreSQL's infinite dates and timestamps as numbers of at least this magnitude. */
+const infiniteFrom = { date: 2_146_033_979, timestamp: 9_223_372_036_825_200_000n, time: Infinity }
+
+/** Prints a JSON string in ISO 8601 format, or an infinity. Any other value that is out of range is printed as a number. */
 export function printTime({ kind, nanos }: TimeUnit, amount: number | bigint): string {
+  if (nanos !== 1n && (amount < 0 ? -amount : amount) >= infiniteFrom[kind]) return amount < 0 ? '"-infinity"' : '"infinity"'
   const total = BigInt(amount) * nanos
   const fraction = ((total % SECOND) + SECOND) % SECOND
   const date = new Date(Number((total - fraction) / MILLI))
