@@ -28,7 +28,8 @@ const infiniteFrom = { date: 2_146_033_979, timestamp: 9_223_372_036_825_200_000
 
 /** Prints a JSON string in ISO 8601 format, or an infinity. Any other value that is out of range is printed as a number. */
 export function printTime({ kind, nanos }: TimeUnit, amount: number | bigint): string {
-  if (nanos !== 1n && (amount < 0 ? -amount : amount) >= infiniteFrom[kind]) return amount < 0 ? '"-infinity"' : '"infinity"'
+  if (nanos !== 1n && (amount < 0 ? -amount : amount) >= infiniteFrom[kind])
+    return amount < 0 ? '"-infinity"' : '"infinity"'
   const total = BigInt(amount) * nanos
   const fraction = ((total % SECOND) + SECOND) % SECOND
   const date = new Date(Number((total - fraction) / MILLI))

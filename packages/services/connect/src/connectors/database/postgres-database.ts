@@ -62,9 +62,9 @@ const UNIQUE_KEYS = `SELECT (SELECT json_agg(attname) FROM pg_attribute
 
 /**
  * The SQLSTATEs that a bad row causes: class 22 (data), class 23 (constraints), 21000 (the same key twice in one
- * statement), 44000 (a view's check option), and the errors of a trigger's code: 27000, 38000 and class P0.
+ * statement), 44000 (a view's check option), and the errors of a trigger's code: 27000, 38000 and those of PL/pgSQL.
  */
-const ROW_CODES = /^(?:22|23|21000|44000|27000|38000|P0)/
+const ROW_CODES = /^(?:22|23|21000|44000|27000|38000|P000)/
 /**
  * A trigger can RAISE any SQLSTATE, including its own. It rejects the row unless it chooses one that describes the
  * connection, the transaction, the permissions or the server.
