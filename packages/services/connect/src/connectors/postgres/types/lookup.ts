@@ -78,7 +78,7 @@ function knownType(config: Config, { name, modifier, labels, element }: Postgres
     case 'timestamptz':
       return zonedTimestampType(modifier)
     case 'interval':
-      return intervalType(config.string('interval.handling.mode'))
+      return intervalType(config.string('interval.handling.mode'), !hasDebeziumSchemas(config))
     case 'hstore':
       return hstoreType(config.string('hstore.handling.mode'))
     case 'json':

@@ -99,17 +99,21 @@ export const zonedTimeType: ColumnType = {
 
 const intervalForm = /^P(?:(-?\d+)Y)?(?:(-?\d+)M)?(?:(-?\d+)D)?(?:T(?:(-?\d+)H)?(?:(-?\d+)M)?(?:(-?[\d.]+)S)?)?$/
 
-export function intervalType(mode: string): ColumnType {
+/** Debezium truncates a double, so that 1.001 seconds become 1,000,999 microseconds. `isExact` avoids that. */
+export function intervalType(mode: string, isExact: boolean): ColumnType {
   const parse = (text: string): Value => {
     const parts = intervalForm.exec(text)
     if (!parts) throw new RecordError(`The interval ${text} cannot be written as a duration.`)
     const [, years = 0, months = 0, days = 0, hours = 0, minutes = 0, seconds = 0] = parts
     if (mode === 'string') return `P${years}Y${months}M${days}DT${hours}H${minutes}M${seconds}S`
     const allDays = (12 * Number(years) + Number(months)) * MONTH_DAYS + Number(days)
-    const micros = Math.trunc((((24 * allDays + Number(hours)) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1e6)
-    if (Math.abs(micros) >= 2 ** 63)
+    const wholeSeconds = ((24 * allDays + Number(hours)) * 60 + Number(minutes)) * 60
+    const micros = isExact
+      ? BigInt(wholeSeconds) * 1_000_000n + BigInt(Math.round(Number(seconds) * 1e6))
+      : BigInt(Math.trunc((wholeSeconds + Number(seconds)) * 1e6))
+    if (micros !== BigInt.asIntN(64, micros))
       throw new RecordError(`The interval ${text} is too long for microseconds. Set interval.handling.mode to string.`)
-    return Number.isSafeInteger(micros) ? micros : BigInt(micros)
+    return Number.isSafeInteger(Number(micros)) ? Number(micros) : micros
   }
   const schema = mode === 'string' ? debezium('string', 'Interval') : debezium('int64', 'MicroDuration')
   return { schema, parse, zero: parse('PT0S') }
