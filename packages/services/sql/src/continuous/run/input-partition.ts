@@ -77,11 +77,12 @@ export class InputPartition {
       if (count >= limit || endOffset >= until) break
       const fromOffset = endOffset
       const batches: BatchHeader[] = []
-      endOffset = nextOffset
+      endOffset = Math.min(nextOffset, until)
       for (const batch of records.batches) {
+        if (batch.baseOffset >= until) break
         if (batch.lastOffset < fromOffset) continue
         const first = Math.max(batch.baseOffset, fromOffset)
-        const size = Math.min(batch.count, batch.lastOffset + 1 - first)
+        const size = Math.min(batch.count, batch.lastOffset + 1 - first, until - first)
         const taken = Math.min(size, limit - count)
         if (taken > 0) batches.push(batch)
         count += taken

@@ -28,6 +28,20 @@ export function choosePortions(
 
 export const countOf = (portions: readonly Portion[]): number => portions.reduce((sum, { count }) => sum + count, 0)
 
+/** Returns the records of earlier portions that are still unprocessed. */
+export const restOf = (portions: readonly Portion[]): Portion[] =>
+  portions.map(({ partition, endOffset }) => partition.peek(Infinity, endOffset)).filter(({ count }) => count > 0)
+
+/**
+ * Returns about the first half of the records. The portions keep their order, so tables still go before streams. A
+ * single portion is split by offset, because the positions of the records in a compacted batch are unknown.
+ */
+export function firstHalfOf(portions: readonly Portion[]): readonly Portion[] {
+  if (portions.length !== 1) return portions.slice(0, Math.floor(portions.length / 2))
+  const [{ partition, count, endOffset }] = portions as [Portion]
+  return count === 1 ? portions : [partition.peek(Infinity, Math.ceil((partition.position + endOffset) / 2))]
+}
+
 function share(partitions: InputPartition[], limit: number, untilOf: (partition: InputPartition) => number): Portion[] {
   // Small buffers go first and leave the rest of their share to the others. If shares are tiny, partitions take turns.
   const order = limit >= 10 * partitions.length ? 'bufferedBytes' : 'servedIn'

@@ -5,7 +5,7 @@ import type { Plan } from '../plan/plan.ts'
 import type { InputPartition, Portion } from './input-partition.ts'
 import { InputReader, type ReaderOptions } from './input-reader.ts'
 import { PackedRows } from './packed-rows.ts'
-import { choosePortions, countOf, isTable, type TableBarrier } from './portions.ts'
+import { choosePortions, countOf, firstHalfOf, isTable, restOf, type TableBarrier } from './portions.ts'
 import { SilenceWatch } from './silence.ts'
 import type { Rejection } from './step-input.ts'
 import { StepError, type Stepper } from './stepper.ts'
@@ -45,8 +45,10 @@ export class RunningQuery {
   readonly #alarm: Alarm
   readonly #silence: SilenceWatch | undefined
   #barrier: TableBarrier | undefined
-  /** Halved when a step fails and doubled when it succeeds, which isolates the record that causes a failure. */
+  /** Halved when a step fails and doubled when it succeeds, so that it stays near the distance between failures. */
   #limit = STEP_RECORDS_MAX
+  /** The unprocessed records of a failed step. The next steps bisect them to find the record that caused the failure. */
+  #failed: readonly Portion[] = []
   #steps = 0
   #nextStepAtMs = 0
   #nextEmptyStepAtMs = 0
@@ -86,7 +88,8 @@ export class RunningQuery {
     return progress
   }
 
-  async #choose(): Promise<Portion[]> {
+  async #choose(): Promise<readonly Portion[]> {
+    if (this.#failed.length > 0) return firstHalfOf(this.#failed)
     const { partitions } = this.reader
     const tables = partitions.filter(isTable)
     const streams = partitions.filter((partition) => !isTable(partition))
@@ -106,19 +109,21 @@ export class RunningQuery {
 
   async #stepWith(portions: readonly Portion[]): Promise<Progress> {
     const count = countOf(portions)
+    const isBisecting = this.#failed.length > 0
     // A suspect record runs without moving the watermark, so that it is not blamed for a window that fails to close.
-    const isSuspect = this.#limit === 1
+    const isSuspect = count === 1 && (isBisecting || this.#limit === 1)
     try {
       const progress = await this.#run(portions, { movesWatermark: !isSuspect })
-      this.#limit = Math.min(2 * this.#limit, STEP_RECORDS_MAX)
+      if (!isBisecting) this.#limit = Math.min(2 * this.#limit, STEP_RECORDS_MAX)
       this.#mustCloseWindows = isSuspect
       return progress
     } catch (error) {
       if (!(error instanceof StepError)) throw error
-      this.#limit = Math.ceil(count / 2)
+      if (!isBisecting) this.#limit = Math.ceil(count / 2)
+      this.#failed = restOf(portions)
       if (!isSuspect) return { rows: PackedRows.none, rejections: [], portions: [], hasBacklog: true }
       if (error.blame === undefined) throw error
-      const portion = portions.find(({ count }) => count > 0)!
+      const portion = this.#failed[0]!
       const { bytes, batches, fromOffset } = portion.slices[0]!.records
       // The batch's header does not tell the offset, because compaction may have removed its first and last records.
       const [first] = new FetchedRecords(bytes, batches, fromOffset)
@@ -169,7 +174,8 @@ export class RunningQuery {
       partition.servedIn = this.#steps
     }
     this.reader.resume()
-    const isFull = countOf(portions) >= Math.ceil(this.#limit / 2)
+    const isFull = this.#failed.length > 0 || countOf(portions) >= Math.ceil(this.#limit / 2)
+    this.#failed = restOf(this.#failed)
     const hasBacklog = this.reader.partitions.some(
       ({ hasBuffered, isCutShort }) => hasBuffered && (isFull || isCutShort)
     )
