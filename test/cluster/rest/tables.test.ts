@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals'
+import { partitionOfKey } from '@gregor/client'
 import { permissions } from '@gregor/kafka-api'
 import kafkajs from 'kafkajs'
 import { killBroker, startTestCluster, type TestCluster } from '../../support/cluster.ts'
@@ -125,6 +126,23 @@ test('aborted records are never returned, and "after" waits for an open transact
   expect((await lookUp('accounts', 'k')).json.value).toBe('old')
   await open.transaction.commit()
   expect((await waiting).json.value).toBe('new')
+  await producer.disconnect()
+})
+
+test('"after" waits for an open transaction in a partition that the key does not hash to', async () => {
+  await createTopic('placed', 2)
+  const hashed = partitionOfKey(Buffer.from('k'), 2)
+  await write('placed', 'other', 'first', `partition=${hashed}`)
+  const producer = kafka.producer({ transactionalId: 'placer', createPartitioner: () => () => 1 - hashed })
+  await producer.connect()
+  const transaction = await producer.transaction()
+  await transaction.send({ topic: 'placed', messages: [{ key: 'k', value: 'new' }] })
+  const waiting = lookUp('placed', 'k', 0)
+  expect((await lookUp('placed', 'other', 0)).json.value).toBe('first')
+  await transaction.commit()
+  // On a slow machine, the lookup may time out before the commit. It must never report that the key is missing.
+  const first = await waiting
+  expect((first.status === 503 ? await lookUp('placed', 'k', 0) : first).json.value).toBe('new')
   await producer.disconnect()
 })
 

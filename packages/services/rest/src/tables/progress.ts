@@ -3,12 +3,14 @@ export interface LogRange {
   readonly start: number
   /** The last stable offset. */
   readonly end: number
+  readonly highWatermark: number
 }
 
 interface PartitionProgress {
   /** The store contains all records before this offset. */
   position: number
   start: number
+  highWatermark: number
   /** The store contains all records that were committed before this time. */
   completeAsOfMs: number
   /** The end offsets that the position has not reached yet, oldest first. */
@@ -18,6 +20,8 @@ interface PartitionProgress {
 
 export interface ProgressSnapshot {
   readonly positionOf: (partition: number) => number
+  /** Returns a partition that has a record at this offset which the store lacks, usually because a transaction is open. */
+  readonly pendingAt: (offset: number) => number | undefined
   /**
    * True if a lookup reflects all records that were committed before the given time. `found` is the partition in which
    * the key was found. Other partitions are ignored while they have no leader, because otherwise one offline partition
@@ -56,7 +60,7 @@ export class Progress {
 
   grow(partitionCount: number): void {
     while (this.#partitions.length < partitionCount)
-      this.#partitions.push({ position: 0, start: 0, completeAsOfMs: -Infinity, targets: [], isReachable: true })
+      this.#partitions.push({ position: 0, start: 0, highWatermark: 0, completeAsOfMs: -Infinity, targets: [], isReachable: true })
   }
 
   /** True if retention or DeleteRecords has removed the record. */
@@ -82,6 +86,7 @@ export class Progress {
     progress.isReachable = range !== undefined
     if (range === undefined) return
     progress.start = Math.max(progress.start, range.start)
+    progress.highWatermark = range.highWatermark
     if (progress.targets.length === TARGETS_MAX) progress.targets.pop()
     progress.targets.push({ end: range.end, asOfMs })
     this.advance(partition, progress.position)
@@ -94,11 +99,16 @@ export class Progress {
 
   snapshot(sinceMs: number): ProgressSnapshot {
     const positions = this.#partitions.map(({ position }) => position)
+    const written = this.#partitions.map(({ highWatermark, isReachable }) => (isReachable ? highWatermark : 0))
     const behind = this.#partitions.flatMap(({ completeAsOfMs, isReachable }, partition) =>
       completeAsOfMs >= sinceMs ? [] : [{ partition, isReachable }]
     )
     return {
       positionOf: (partition) => positions[partition] ?? 0,
+      pendingAt(offset) {
+        const partition = positions.findIndex((position, index) => position <= offset && offset < written[index]!)
+        return partition < 0 ? undefined : partition
+      },
       covers: (found) =>
         behind.every(({ partition, isReachable }) => !isReachable && found !== undefined && found !== partition)
     }

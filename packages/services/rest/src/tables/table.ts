@@ -6,7 +6,7 @@ import { HttpConsumer } from '../reading/http-consumer.ts'
 import { entryOf, type KeyedRecord, keyRange, newest, recordOf } from './entries.ts'
 import type { Entry, KeyStore } from './key-store.ts'
 import { logRanges } from './log-ranges.ts'
-import { Progress } from './progress.ts'
+import { Progress, type ProgressSnapshot } from './progress.ts'
 import { Sweep } from './sweep.ts'
 
 /** A lookup reflects every record that was committed at least this long before it. */
@@ -81,11 +81,11 @@ export class Table {
       try {
         const record = await this.#read(key)
         if (this.#failure !== undefined) throw this.#failure
-        const partition = record?.partition ?? partitionOfKey(key, this.progress.partitionCount)
+        const awaited = after === undefined ? undefined : this.#awaitedPartition(snapshot, { key, after, record })
         const isCurrent = snapshot.covers(record?.partition)
-        if (isCurrent && (after === undefined || snapshot.positionOf(partition) > after)) return record
+        if (isCurrent && awaited === undefined) return record
         const leftMs = startMs + WAIT_MS_MAX - this.#nowMs()
-        if (leftMs <= 0 || signal.aborted) throw isCurrent ? this.#notWritten(partition, after!) : this.#notCurrent()
+        if (leftMs <= 0 || signal.aborted) throw isCurrent ? this.#notWritten(awaited!, after!) : this.#notCurrent()
         await this.#session.pause(Math.min(leftMs, CHECK_EVERY_MS), changed.signal)
       } finally {
         this.#waiting.delete(changed)
@@ -110,6 +110,19 @@ export class Table {
     this.#failure ??= reason
     this.#session.close()
     this.#wake()
+  }
+
+  /**
+   * Returns a partition from which the write at `after` may still arrive. It can be any partition, because partitioners
+   * differ and topics grow. Leaders do not report a write that is not replicated yet, so its partition is guessed.
+   */
+  #awaitedPartition(
+    snapshot: ProgressSnapshot,
+    { key, after, record }: { key: Buffer; after: number; record: KeyedRecord | undefined }
+  ): number | undefined {
+    const pending = record?.offset === after ? undefined : snapshot.pendingAt(after)
+    const likely = record?.partition ?? partitionOfKey(key, this.progress.partitionCount)
+    return pending ?? (snapshot.positionOf(likely) > after ? undefined : likely)
   }
 
   async #read(key: Buffer): Promise<KeyedRecord | undefined> {

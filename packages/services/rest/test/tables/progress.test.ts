@@ -1,17 +1,19 @@
 import { expect, test } from '@jest/globals'
 import { Progress } from '../../src/tables/progress.ts'
 
+const endingAt = (end: number, highWatermark = end) => ({ start: 0, end, highWatermark })
+
 function loaded(): Progress {
   const progress = new Progress()
   progress.grow(2)
-  for (const partition of [0, 1]) progress.checked(partition, { start: 0, end: 0 }, 100)
+  for (const partition of [0, 1]) progress.checked(partition, endingAt(0), 100)
   return progress
 }
 
 test('a partition is current once its position reaches an end offset that is recent enough', () => {
   const progress = loaded()
   expect(progress.needsCheck(150)).toBe(true)
-  for (const partition of [0, 1]) progress.checked(partition, { start: 0, end: 10 }, 200)
+  for (const partition of [0, 1]) progress.checked(partition, endingAt(10), 200)
   progress.advance(0, 10)
   progress.advance(1, 9)
   expect([progress.needsCheck(150), progress.lag, progress.snapshot(150).covers(0)]).toEqual([false, 1, false])
@@ -22,7 +24,7 @@ test('a partition is current once its position reaches an end offset that is rec
 test('a table that is slower than its producers still finishes loading', () => {
   const progress = new Progress()
   progress.grow(1)
-  for (let second = 1; second <= 100; second++) progress.checked(0, { start: 0, end: 1000 + second }, second * 1000)
+  for (let second = 1; second <= 100; second++) progress.checked(0, endingAt(1000 + second), second * 1000)
   expect(progress.isLoading).toBe(true)
   progress.advance(0, 1001)
   expect([progress.isLoading, progress.lag, progress.snapshot(95_000).covers(0)]).toEqual([false, 99, false])
@@ -30,9 +32,18 @@ test('a table that is slower than its producers still finishes loading', () => {
 
 test('an offline partition blocks its own keys and missing keys, but not the keys of other partitions', () => {
   const progress = loaded()
-  progress.checked(0, { start: 0, end: 0 }, 200)
+  progress.checked(0, endingAt(0), 200)
   progress.checked(1, undefined, 200)
   const { covers } = progress.snapshot(150)
   expect([covers(0), covers(1), covers(undefined)]).toEqual([true, false, false])
   expect([progress.unreachable, progress.isStalled(150), progress.isStalled(100)]).toEqual([[1], true, false])
+})
+
+test('an offset is pending while an open transaction holds it back in a partition that has a leader', () => {
+  const progress = loaded()
+  progress.checked(1, endingAt(3, 5), 200)
+  progress.advance(1, 3)
+  expect([2, 3, 4, 5].map(progress.snapshot(200).pendingAt)).toEqual([undefined, 1, 1, undefined])
+  progress.checked(1, undefined, 300)
+  expect(progress.snapshot(300).pendingAt(3)).toBeUndefined()
 })
