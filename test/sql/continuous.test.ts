@@ -107,7 +107,7 @@ describe('statements', () => {
         Buffer.of(0, 0, 0, 200),
         Buffer.of(0x5c, 0xff),
         Buffer.of(0, 0, 0, 92),
-        Buffer.from(String.raw`a\x41`)
+        Buffer.from(String.raw`a\xFF`)
       ]
       await topic(
         'keyed',
@@ -120,6 +120,24 @@ describe('statements', () => {
       const place = { topic: 'same_keys', partition: 0, offset: 0 }
       const { records } = await fetchAt(context.cluster, place, { bytesMax: 1e6, readCommitted: true })
       expect(Array.from(records, ({ key }) => key)).toEqual(keys)
+    },
+    TIMEOUT_MS
+  )
+
+  test.concurrent(
+    'a query that earlier brokers cannot run has version 2, and raises gregor.version',
+    async () => {
+      const day = { field: 'day', type: 'int32', name: 'org.apache.kafka.connect.data.Date' }
+      await topic('days', values({ schema: { type: 'struct', optional: false, fields: [day] }, payload: { day: 1 } }))
+      expect((await run('CREATE STREAM dated AS SELECT payload.day, _offset FROM days')).warnings).toEqual([
+        expect.stringContaining('see the column _offset as _offset_1')
+      ])
+      await expectRows('SELECT day, _offset_1 FROM dated', ['1970-01-02', 0])
+      expect(await admin(cluster, 'GET /jobs/dated')).toMatchObject({ config: { version: 2 } })
+      const fresh = clientContext(cluster).cluster
+      const { features } = await fresh.any().finally(() => fresh.close())
+      expect(features['gregor.version']).toBe(6)
+      await run('DROP STREAM dated')
     },
     TIMEOUT_MS
   )
@@ -508,6 +526,16 @@ test(
     expect([await names(), await admin(cluster, 'GET /groups')]).toEqual([topics, groups])
     for (const { leave } of [table, stream]) leave()
     await until('the processes have ended', () => taskProcesses(cluster, 1, 'follow-process').length === 0)
+
+    const top = await until('a slot is free again', async () => {
+      const followed = await follow(`SELECT window_end FROM tumble(history(scores), _timestamp, INTERVAL 1 HOUR)
+        QUALIFY row_number() OVER (PARTITION BY window_end ORDER BY points) <= 2`)
+      const [first] = await followed.results(1)
+      followed.leave()
+      return !JSON.stringify(first).includes('sql.max.followed.queries') && first
+    })
+    // The top rows of a window are followed as a stream, so they get no key and no row number.
+    expect(top).toEqual({ columns: [{ name: 'window_end', type: 'TIMESTAMP' }] })
   },
   TIMEOUT_MS
 )

@@ -69,6 +69,11 @@ export class Jobs {
     })
   }
 
+  /** Call this before storing a config that earlier versions cannot run. `subject` names the job in the error message. */
+  raiseLevel(level: number, subject: string): Promise<void> {
+    return this.#resources.raiseLevel(level, subject)
+  }
+
   /** Returns when the job's broker has confirmed the new definition. The job may not be running yet. */
   async create(caller: Caller, job: Program & Pick<JobDefinition, 'name' | 'kind'>): Promise<StoredJob> {
     const { name, kind } = job

@@ -1,13 +1,14 @@
 import { shareOffsets } from '@gregor/admin/groups'
 import { checked, type ClientContext, type Connection, endOffsets, retry } from '@gregor/client'
 import { HttpError, type HttpNode } from '@gregor/http'
-import { internalTopics, jobsTopic } from '@gregor/metadata'
+import { finalizedLevel, gregorVersion, internalTopics, jobsTopic } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
 import { DeleteGroupsApi } from '@gregor/protocol/messages/delete-groups'
 import { DeleteTopicsApi } from '@gregor/protocol/messages/delete-topics'
 import { InitProducerIdApi } from '@gregor/protocol/messages/init-producer-id'
 import { OffsetFetchApi } from '@gregor/protocol/messages/offset-fetch'
+import { UpdateFeaturesApi } from '@gregor/protocol/messages/update-features'
 import { groupIdOf, stateTopicOf, transactionalIdsOf } from '../core/names.ts'
 import type { JobDefinition } from '../job.ts'
 
@@ -42,6 +43,18 @@ export class JobResources {
 
   createStateTopic(job: Pick<JobDefinition, 'name' | 'id' | 'connector'>): Promise<void> {
     return this.#createTopic(stateTopicOf(job), 1)
+  }
+
+  raiseLevel(level: number, subject: string): Promise<void> {
+    const featureUpdates = [{ feature: gregorVersion.name, maxVersionLevel: level, allowDowngrade: false }]
+    const request = { timeoutMs: TIMEOUT_MS, featureUpdates, validateOnly: false }
+    return this.#asBroker(async ({ cluster }) => {
+      if (finalizedLevel(this.#node.metadata.image, gregorVersion) >= level) return
+      const { errorCode, errorMessage } = await cluster.request(UpdateFeaturesApi, request, { min: 1 })
+      if (errorCode === ErrorCode.INVALID_UPDATE_VERSION)
+        throw new HttpError(409, `${subject} needs ${gregorVersion.name} ${level} on all nodes. ${errorMessage}.`)
+      checked(errorCode, gregorVersion.name, errorMessage)
+    })
   }
 
   /** Aborts the job's open transactions, and makes further ones fail, even if a process still runs on another broker. */

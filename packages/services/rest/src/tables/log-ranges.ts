@@ -7,7 +7,11 @@ export async function logRanges(cluster: Cluster, places: readonly TopicPartitio
   await atLeaders(cluster, places, async (leader, led) => {
     const offsetsAt = async (timestamp: number, readCommitted = true) =>
       new Map(await listOffsetsAt(leader, led, { timestamp, readCommitted }))
-    const all = await Promise.all([offsetsAt(logPlace.earliest), offsetsAt(logPlace.latest), offsetsAt(logPlace.latest, false)])
+    const all = await Promise.all([
+      offsetsAt(logPlace.earliest),
+      offsetsAt(logPlace.latest),
+      offsetsAt(logPlace.latest, false)
+    ])
     for (const place of led) {
       const [start = -1, end = -1, highWatermark = -1] = all.map((offsets) => offsets.get(partitionText(place))?.offset)
       if (Math.min(start, end, highWatermark) >= 0) ranges.set(place.partition, { start, end, highWatermark })

@@ -60,7 +60,14 @@ export class Progress {
 
   grow(partitionCount: number): void {
     while (this.#partitions.length < partitionCount)
-      this.#partitions.push({ position: 0, start: 0, highWatermark: 0, completeAsOfMs: -Infinity, targets: [], isReachable: true })
+      this.#partitions.push({
+        position: 0,
+        start: 0,
+        highWatermark: 0,
+        completeAsOfMs: -Infinity,
+        targets: [],
+        isReachable: true
+      })
   }
 
   /** True if retention or DeleteRecords has removed the record. */

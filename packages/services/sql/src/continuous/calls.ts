@@ -40,6 +40,8 @@ export interface StatementCalls {
     /** The owner of the query that is to be replaced. */
     readonly owner: string | null
   }) => null
+  /** Throws if a broker runs a version that does not support this level of `gregor.version`. */
+  'sql.raiseLevel': (input: { readonly level: number }) => null
   'sql.registerSchema': (input: { readonly subject: string; readonly schema: string }) => number
   'sql.create': (input: { readonly name: string; readonly config: QueryConfig }) => null
   'sql.replace': (input: {

@@ -1,6 +1,6 @@
 import type { Column } from '../engine/database.ts'
 import type { TableDefinition } from '../tables/table.ts'
-import type { PlanInput, QueryText } from './plan/plan.ts'
+import type { Plan, PlanInput, QueryText } from './plan/plan.ts'
 
 export const SQL_JOB_KIND = 'sql'
 
@@ -42,7 +42,8 @@ interface QueryOutput {
 
 /** The `config` of a job of the kind `sql`. It is stored in the jobs topic. */
 export interface QueryConfig {
-  readonly version: 1
+  /** A broker refuses to run a version that it does not know. See `versionOf`. */
+  readonly version: 1 | 2
   readonly kind: QueryKind
   readonly select: string
   readonly options: QueryOptions
@@ -51,6 +52,13 @@ export interface QueryConfig {
   readonly starts: readonly InputStart[]
   readonly output: QueryOutput
 }
+
+/** The level of `gregor.version` from which all brokers can run the queries of version 2. */
+export const VERSION_2_LEVEL = 6
+
+/** Version 2 adds encoded fields and `_rank`. Other queries keep version 1, so that earlier brokers can run them. */
+export const versionOf = (tables: readonly TableDefinition[], { output }: Plan): QueryConfig['version'] =>
+  output.addsRank || tables.some(({ fields }) => fields?.some(({ encoding }) => encoding !== undefined)) ? 2 : 1
 
 export const rejectedTopicOf = (name: string): string => `${name}.rejected`
 

@@ -90,7 +90,7 @@ async function translated(
       commonTables: [],
       findings
     }
-    return { context, relation: await resultRelation(context, tree, query.columns?.length) }
+    return { context, relation: await resultRelation(context, tree, query.columns) }
   }
   const first = await pass()
   const { reachesMs } = first.context.findings

@@ -37,6 +37,12 @@ export interface FieldMapping {
  */
 export type Encoding = 'days' | 'millis' | 'micros' | 'text' | 'unscaled'
 
+/**
+ * True if `_key` is the escaped form of binary data, and otherwise NULL. Only plans can read it. The control character
+ * keeps its name apart from those of the value's columns.
+ */
+export const escapedKeyColumn = { name: '_key\tis escaped', type: 'BOOLEAN' } as const
+
 /** Every table has these columns after its own. `SELECT *` leaves them out. */
 export const metadataColumns: readonly Column[] = [
   { name: '_partition', type: 'INTEGER' },

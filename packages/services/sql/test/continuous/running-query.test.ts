@@ -88,7 +88,9 @@ test('a failing record is rejected although compaction has removed the records a
 })
 
 test('each record is accepted or rejected once, in the order of its partition', async () => {
-  const batch = fc.array(fc.constantFrom('good', 'good', 'bad', null), { minLength: 1 }).filter((all) => all.some(Boolean))
+  const batch = fc
+    .array(fc.constantFrom('good', 'good', 'bad', null), { minLength: 1 })
+    .filter((all) => all.some(Boolean))
   const property = fc.asyncProperty(fc.array(fc.array(batch, { maxLength: 3 }), { maxLength: 4 }), async (kinds) => {
     let count = 0
     const partitions = kinds.map((batches, partition) =>
@@ -105,7 +107,9 @@ test('each record is accepted or rejected once, in the order of its partition', 
 })
 
 test.each([1, 6])('with one failing record in 100 and %i partitions, each takes at most 11 steps', async (count) => {
-  const values = fc.sample(fc.nat(99), { seed: 1, numRuns: 6000, unbiased: true }).map((n) => (n === 0 ? 'bad' : 'good'))
+  const values = fc
+    .sample(fc.nat(99), { seed: 1, numRuns: 6000, unbiased: true })
+    .map((n) => (n === 0 ? 'bad' : 'good'))
   const batches = Array.from({ length: 120 }, (_, index) => values.slice(50 * index, 50 * (index + 1)))
   const partitions = Array.from({ length: count }, (_, own) => batches.filter((_, index) => index % count === own))
   const { rejected, steps, pauses } = await run(partitions)

@@ -59,6 +59,7 @@ describe('the record key of a view', () => {
     const output = {
       columns,
       key: columns.map(({ name }) => name),
+      addsRank: false,
       select: `SELECT *, false AS __deleted FROM (${values})`
     }
     const plan = { shape: '', inputs: [], state: [], step: [], output }

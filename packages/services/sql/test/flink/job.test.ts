@@ -36,6 +36,20 @@ test('names are quoted as the topic spells them, and a division keeps its fracti
   expect(insert).toContain('(CAST(`t1`.`id` AS DOUBLE) / CAST(2 AS DOUBLE)) AS `half`')
 })
 
+test('a top N gets the row number that Gregor has added to its view', async () => {
+  const rank = 'row_number() OVER (PARTITION BY id ORDER BY price DESC)'
+  const view = { key: ['id', '_rank'], columns: [columns[0]!, { name: '_rank', type: 'BIGINT' }] }
+  for (const [item, rest] of [
+    [rank, `FROM bids QUALIFY ${rank} <= 3`],
+    ['n', `FROM (SELECT id, ${rank} AS n FROM bids) WHERE n <= 3`]
+  ])
+    expect(await translate(`SELECT id ${rest}`, view)).toEqual(
+      await translate(`SELECT id, ${item} AS _rank ${rest}`, view)
+    )
+  const hidden = `WITH top AS (SELECT id FROM bids QUALIFY ${rank} <= 3) SELECT id FROM top`
+  await expect(translate(hidden, view)).rejects.toThrow('without its row number')
+})
+
 describe('where the job starts', () => {
   const windows =
     'SELECT window_start, count(*) AS n FROM hop(bids, dateTime, INTERVAL 10 SECONDS, INTERVAL 1 MINUTE) GROUP BY ALL'

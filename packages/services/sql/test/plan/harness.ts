@@ -7,7 +7,7 @@ import { parseSelect, sqlOf } from '../../src/syntax/parse.ts'
 import { topicUseOf } from '../../src/syntax/topics.ts'
 import { mapTableRefs } from '../../src/syntax/walk.ts'
 import { expandWindows } from '../../src/syntax/windows.ts'
-import { metadataColumns, type TableDefinition } from '../../src/tables/table.ts'
+import { escapedKeyColumn, metadataColumns, type TableDefinition } from '../../src/tables/table.ts'
 
 const create = (name: string, columns: readonly Column[]): string =>
   `CREATE OR REPLACE TEMP TABLE ${name} (${columns.map((column) => `${quoteName(column.name)} ${column.type}`).join(', ')})`
@@ -60,7 +60,8 @@ export class PlanRunner {
       const accepted = `FROM (${recordsOf(input)}) WHERE ${eventTime ? `isfinite(${eventTime})` : 'true'} AND ${isLate ?? 'false'} IS NOT TRUE`
       return [
         `INSERT INTO accepted_${table.topic} BY NAME ${accepted}`,
-        `CREATE OR REPLACE TEMP TABLE ${stepTable} AS SELECT ${columns.map(({ name }) => quoteName(name)).join()} ${accepted}`
+        `CREATE OR REPLACE TEMP TABLE ${stepTable} AS SELECT ${columns.map(({ name }) => quoteName(name)).join()}
+          FROM (SELECT *, NULL::BOOLEAN AS ${quoteName(escapedKeyColumn.name)} ${accepted})`
       ]
     })
     const times = `UPDATE ${STEP_TIMES} SET previous_watermark = watermark, watermark = greatest(watermark, ${watermark})`

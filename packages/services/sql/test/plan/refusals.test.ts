@@ -69,9 +69,10 @@ test.each<[QueryText['kind'], string, string]>([
   ['view', 'SELECT count(*) FROM a GROUP BY k, lower(g)', 'Add k, lower(g).'],
   [
     'view',
-    'SELECT k, v FROM a QUALIFY row_number() OVER (PARTITION BY k ORDER BY v) <= 2',
+    'SELECT k, v AS _rank FROM a QUALIFY row_number() OVER (PARTITION BY k ORDER BY v) <= 2',
     'Add row_number() OVER (…) AS place.'
   ],
+  ['view', 'SELECT v FROM a QUALIFY row_number() OVER (PARTITION BY k ORDER BY v) <= 2', 'Add k.'],
   ['view', 'SELECT k, v, count(*) FROM a GROUP BY k', 'The column v must be in GROUP BY'],
   ['view', 'SELECT k, sum(g) FROM a GROUP BY k', "'sum(VARCHAR)'"],
   ['view', 'SELECT k FROM a WHERE count(*) > 1 GROUP BY k', 'WHERE cannot contain'],

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { planQuery } from '../../src/continuous/plan/plan-query.ts'
 import type { QueryText } from '../../src/continuous/plan/plan.ts'
+import { layoutOf } from '../../src/continuous/run/checkpoint.ts'
 import { DuckDatabase } from '../../src/io/duckdb.ts'
 import { tables } from './tables.ts'
 
@@ -79,10 +80,11 @@ test.each<[QueryText['kind'], string, string[]]>([
   ]
 ])('the state of the %s %s keeps its layout', async (kind, select, expected) => {
   const { state } = await planQuery(db, { kind, select }, tables)
-  const layouts = state.map(({ name, columns, key }) => {
-    const listed = columns.map(
-      (column) => `${key.includes(column.name) ? 'key ' : ''}${column.name.replace('__c', '#')} ${column.type}`
-    )
+  const layouts = state.map((table) => {
+    const { name, columns, key } = table
+    const listed = columns
+      .slice(0, layoutOf(table).types.length)
+      .map((column) => `${key.includes(column.name) ? 'key ' : ''}${column.name.replace('__c', '#')} ${column.type}`)
     return `${name}: ${listed.join(', ')}`
   })
   expect(layouts).toEqual(expected)

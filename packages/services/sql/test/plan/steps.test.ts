@@ -96,6 +96,20 @@ test('for a key in several partitions the newest record wins, and within a parti
   ])
 })
 
+test.each([
+  'SELECT k, g FROM a QUALIFY row_number() OVER (PARTITION BY k ORDER BY t DESC) <= 2',
+  'SELECT k, g FROM (SELECT *, row_number() OVER (PARTITION BY k ORDER BY t DESC) AS n FROM a) WHERE n <= 2'
+])('a top N that does not select its row number gets it as the last column: %s', async (select) => {
+  const { step } = await start('view', select)
+  await step(0, ['a', 1, 1, 'x'], ['a', 1, 2, 'y'], ['a', 2, 1, 'other'])
+  expect(await step(0, ['a', 1, 3, 'z'])).toEqual([
+    [1, 'y', 2],
+    [1, 'z', 1],
+    [2, 'other', 1]
+  ])
+  expect((await planQuery(db, { kind: 'view', select }, tables)).output.key).toEqual(['k', '_rank'])
+})
+
 test('of two records with the same time, the later one is the last of its key', async () => {
   const { step } = await start('view', 'SELECT DISTINCT ON (k) k, g FROM a ORDER BY t DESC')
   await step(0, ['a', 1, 5, 'first'])

@@ -12,6 +12,8 @@ export class PlanBuilder {
   readonly step: string[] = []
   /** What the stages do, in order. */
   readonly shapes = new Set<string>()
+  /** The columns of `row_number()` that a filter limits to the top rows. */
+  readonly rowNumbers: Id[] = []
   usesRetention = false
 
   constructor(query: QueryText, types: ColumnTypes) {

@@ -1,5 +1,5 @@
 import { unsupported } from '../../syntax/analysis/relation.ts'
-import { metadataColumns, type TableDefinition } from '../../tables/table.ts'
+import { escapedKeyColumn, metadataColumns, type TableDefinition } from '../../tables/table.ts'
 import type { PlanInput } from './plan.ts'
 
 /** What the stages require of one topic. */
@@ -33,7 +33,7 @@ export class Input {
       table,
       role,
       stepTable,
-      columns: [...table.columns, ...metadataColumns].filter(({ name }) => this.used.has(name)),
+      columns: [...table.columns, ...metadataColumns, escapedKeyColumn].filter(({ name }) => this.used.has(name)),
       ...(this.#eventTime !== undefined && { eventTime: this.#eventTime }),
       ...(this.#lateConditions.size > 0 && { isLate: `(${[...this.#lateConditions].join(' OR ')})` })
     }

@@ -3,10 +3,14 @@ import { SqlError } from '../../sql-error.ts'
 import type { Id, NamedColumn } from '../../syntax/analysis/relation.ts'
 import type { PlanBuilder } from './builder.ts'
 import { notMatching } from './fragments.ts'
-import type { PlanOutput } from './plan.ts'
+import { type PlanOutput, RANK_COLUMN } from './plan.ts'
 import { type Stage, union, within, without } from './stage.ts'
 
 const NO_ORIGIN = 'NULL::TIMESTAMP AS __timestamp, NULL::VARCHAR AS __key, NULL::INTEGER AS __partition'
+
+/** The text of a key does not show whether its backslashes are escapes, so a text key gets them escaped too. */
+const escaped = (key: Id, isEscaped: Id): string =>
+  String.raw`CASE WHEN ${isEscaped} THEN ${key} ELSE replace(${key}, '\', '\x5C') END`
 
 export function streamOutput(plan: PlanBuilder, stage: Stage, columns: readonly NamedColumn[]): PlanOutput {
   if (stage.isUpdating)
@@ -23,14 +27,17 @@ export function streamOutput(plan: PlanBuilder, stage: Stage, columns: readonly 
   )
   const times = [...bounds, ...without(selected, bounds).filter((id) => plan.types.of(id).startsWith('TIMESTAMP'))]
   const order = !origin ? times : origin.isInOrder ? [] : [origin.partition, origin.offset]
-  const { rows } = stage.emit(union(selected, origin ? [origin.timestamp, origin.key, origin.partition] : [], order))
+  const { rows } = stage.emit(
+    union(selected, origin ? [origin.timestamp, origin.key, origin.isKeyEscaped, origin.partition] : [], order)
+  )
   const source = origin
-    ? `${origin.timestamp} AS __timestamp, ${origin.key} AS __key, ${origin.partition} AS __partition`
+    ? `${origin.timestamp} AS __timestamp, ${escaped(origin.key, origin.isKeyEscaped)} AS __key, ${origin.partition} AS __partition`
     : NO_ORIGIN
   const sorted = order.length > 0 ? `(FROM ${rows} ORDER BY ${order.join(', ')})` : rows
   return {
     ...described(plan, columns),
     key: [],
+    addsRank: false,
     select: `SELECT ${named(plan, columns)}, false AS __deleted, ${source} FROM ${sorted}`
   }
 }
@@ -41,11 +48,12 @@ export function viewOutput(
   selected: readonly NamedColumn[],
   labelOf: (id: Id) => string
 ): PlanOutput {
-  const { columns, key } = withKey(stage, selected, labelOf)
+  const { columns, key, addsRank } = withKey(plan, stage, selected, labelOf)
   const ids = union(columns.map(({ id }) => id))
   const { rows } = stage.emit(ids)
   const output = {
     ...described(plan, columns),
+    addsRank,
     key: columns
       .filter(({ id }, index) => key.includes(id) && columns.findIndex((column) => column.id === id) === index)
       .map(({ name }) => name)
@@ -61,11 +69,13 @@ export function viewOutput(
   }
 }
 
+/** Adds the key columns that a select list usually leaves out: `_key`, which `*` hides, and the row number of a top N. */
 function withKey(
+  plan: PlanBuilder,
   { keys }: Stage,
   columns: readonly NamedColumn[],
   labelOf: (id: Id) => string
-): { columns: readonly NamedColumn[]; key: readonly Id[] } {
+): { columns: readonly NamedColumn[]; key: readonly Id[]; addsRank: boolean } {
   const missingFrom = (key: readonly Id[]): Id[] => key.filter((id) => !columns.some((column) => column.id === id))
   const [key] = keys.toSorted((a, b) => missingFrom(a).length - missingFrom(b).length)
   if (!key)
@@ -73,15 +83,22 @@ function withKey(
       'invalid',
       'A view keeps one row for each key, but this query only appends rows. Use CREATE STREAM. For a view, add GROUP BY, or QUALIFY row_number() OVER (PARTITION BY key ORDER BY _timestamp DESC) = 1.'
     )
-  const [missing, ...others] = missingFrom(key)
-  if (missing === undefined) return { columns, key }
-  // `SELECT *` leaves out the key of a table's records, which is the only thing that identifies its rows.
-  if (others.length === 0 && labelOf(missing) === '_key' && !columns.some(({ name }) => name.toLowerCase() === '_key'))
-    return { columns: [{ name: '_key', id: missing }, ...columns], key }
-  const labels = [missing, ...others].map(labelOf).join(', ')
+  const missing = missingFrom(key)
+  const addable = (name: string, ids: readonly Id[]): NamedColumn[] =>
+    ids.length === 1 && columns.every((column) => column.name.toLowerCase() !== name) ? [{ name, id: ids[0]! }] : []
+  const first = addable(
+    '_key',
+    missing.filter((id) => labelOf(id) === '_key')
+  )
+  const last = addable(RANK_COLUMN, within(missing, plan.rowNumbers))
+  const needed = without(
+    missing,
+    [...first, ...last].map(({ id }) => id)
+  )
+  if (needed.length === 0) return { columns: [...first, ...columns, ...last], key, addsRank: last.length > 0 }
   throw new SqlError(
     'invalid',
-    `The select list of a view must have the columns that identify a row, unchanged. Add ${labels}.`
+    `The select list of a view must have the columns that identify a row, unchanged. Add ${needed.map(labelOf).join(', ')}.`
   )
 }
 

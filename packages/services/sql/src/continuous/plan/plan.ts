@@ -4,6 +4,8 @@ import type { TableDefinition } from '../../tables/table.ts'
 /** A table with one row: `previous_watermark` and `watermark`. Both are TIMESTAMPs that start at `-infinity`. */
 export const STEP_TIMES = 'step_times'
 
+export const RANK_COLUMN = '_rank'
+
 export interface PlanInput {
   readonly table: TableDefinition
   /** The task creates this table with `columns`, and fills it with the accepted records before each step. */
@@ -21,7 +23,8 @@ export interface PlanInput {
 export interface StateTable {
   /** This name and the order of the columns are part of the format of the state topic. */
   readonly name: string
-  readonly columns: readonly Column[]
+  /** Optional columns come last. Earlier versions ignore them, and they are NULL in the rows that those versions saved. */
+  readonly columns: readonly (Column & { readonly isOptional?: boolean })[]
   /** The names of the columns that identify a row. Their values may be NULL. */
   readonly key: readonly string[]
   /**
@@ -35,10 +38,12 @@ export interface PlanOutput {
   readonly columns: readonly Column[]
   /** The names of the columns that identify a row of a view. Empty for a stream, and for a view with a single row. */
   readonly key: readonly string[]
+  /** Whether the last column is a row number that the select list lacks. */
+  readonly addsRank: boolean
   /**
    * Selects the results of the step that has just run: `columns`, followed by `__deleted` (BOOLEAN), `__timestamp`
    * (TIMESTAMP), `__key` (VARCHAR) and `__partition` (INTEGER). The last three describe the source record, and are NULL
-   * for a row that has none. A view returns each key at most once.
+   * for a row that has none. In `__key`, each backslash starts a byte of the form `\xNN`. A view returns each key at most once.
    */
   readonly select: string
 }

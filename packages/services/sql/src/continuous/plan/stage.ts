@@ -30,6 +30,7 @@ export interface WindowColumn {
 interface Origin {
   readonly timestamp: Id
   readonly key: Id
+  readonly isKeyEscaped: Id
   readonly partition: Id
   readonly offset: Id
   /** False after a join, which may reorder the rows. */

@@ -17,7 +17,11 @@ export class State {
     this.name = `state_${plan.state.length}_${purpose}`
     this.#changedKeys = `${this.name}_changed`
     this.columns = [...key, ...without(others, key)]
-    const columns = this.columns.map((name) => ({ name, type: plan.types.of(name) }))
+    const columns = this.columns.map((name) => ({
+      name,
+      type: plan.types.of(name),
+      isOptional: plan.types.isOptional(name)
+    }))
     plan.state.push({ name: this.name, columns, key, changedKeys: this.#changedKeys })
   }
 

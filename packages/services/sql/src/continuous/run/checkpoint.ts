@@ -31,7 +31,7 @@ export interface TableLayout {
 
 export const layoutOf = ({ name, columns, key }: StateTable): TableLayout => ({
   name,
-  types: columns.map(({ type }) => type),
+  types: columns.filter(({ isOptional }) => !isOptional).map(({ type }) => type),
   key: key.map((wanted) => columns.findIndex((column) => column.name === wanted))
 })
 

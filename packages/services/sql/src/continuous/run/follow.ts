@@ -103,11 +103,13 @@ async function planToFollow(
 ): Promise<{ plan: Plan; kind: QueryKind }> {
   const tables = await tablesOf(context, database, select)
   const planAs = async (kind: QueryKind) => ({ kind, plan: await planQuery(database, { kind, select }, tables) })
-  return planAs('view').catch((refusal: unknown) =>
+  const planned = await planAs('view').catch((refusal: unknown) =>
     planAs('stream').catch(() => {
       throw refusal
     })
   )
+  // The top rows of a window are written only once, so they need no key.
+  return planned.plan.output.addsRank ? planAs('stream').catch(() => planned) : planned
 }
 
 /** The rows of a view while its history is read. The caller only gets the last version of each. */

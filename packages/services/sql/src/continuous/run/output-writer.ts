@@ -1,5 +1,4 @@
 import { type ClientContext, partitionOfKey, type Producer } from '@gregor/client'
-import { fromPrintable } from '../../tables/decode/row-reader.ts'
 import type { QueryConfig } from '../query-config.ts'
 import type { PackedRows } from './packed-rows.ts'
 import { logEnds, readCommitted } from './read-committed.ts'
@@ -7,6 +6,7 @@ import { FUTURE_MS_MAX } from './watermark.ts'
 
 /** Leaders refuse timestamps that are an hour ahead. Half of that leaves space for differences between clocks. */
 const TIMESTAMP_AHEAD_MS_MAX = FUTURE_MS_MAX / 2
+const BACKSLASH = 0x5c
 
 /** Turns the results of steps into records of the output topic. */
 export class OutputWriter {
@@ -31,7 +31,7 @@ export class OutputWriter {
     const keyless = this.#writes++ % partitions
     const isStream = this.#config.kind === 'stream'
     rows.forEach(({ key: keyText, value, timestamp, partition: source }) => {
-      const key = isStream && keyText !== null ? fromPrintable(keyText) : keyText
+      const key = isStream && keyText !== null ? unescaped(keyText) : keyText
       let partition = keyless
       if (keepsPartitions && source >= 0) partition = source % partitions
       else if (key !== null && partitions > 1) partition = partitionOfKey(key, partitions)
@@ -64,6 +64,17 @@ export class OutputWriter {
       for (const key of keys)
         this.#producer.append(this.#topic, partition, { key: Buffer.from(key, 'latin1'), value: null, timestamp })
   }
+}
+
+function unescaped(key: Uint8Array): Uint8Array {
+  if (!key.includes(BACKSLASH)) return key
+  const byteOf = (_: string, hex: string): string => String.fromCodePoint(Number.parseInt(hex, 16))
+  return Buffer.from(
+    Buffer.from(key)
+      .toString('latin1')
+      .replaceAll(/\\x(..)/g, byteOf),
+    'latin1'
+  )
 }
 
 function framed(schemaId: number, value: Uint8Array): Buffer {

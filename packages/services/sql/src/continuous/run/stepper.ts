@@ -37,7 +37,11 @@ export interface StepperOptions {
 /** The same failure would occur with any other record. */
 const ENGINE_FAILURE = /\b(?:IO|INTERNAL|FATAL|INTERRUPT|Binder|Catalog|Parser|TransactionContext) Error:/
 
-export const isOutOfMemory = (error: unknown): boolean => asError(error).message.includes('Out of Memory Error:')
+/** DuckDB quotes the value that an expression failed for. That value may itself be an error message, as in a log. */
+const beforeQuotes = (message: string): string => message.split(/['"]/, 1)[0]!
+
+export const isOutOfMemory = (error: unknown): boolean =>
+  beforeQuotes(asError(error).message).includes('Out of Memory Error:')
 
 /** Runs the steps of a plan. Each step is one DuckDB transaction. */
 export class Stepper {
@@ -94,7 +98,7 @@ export class Stepper {
 
 function classified(error: unknown): unknown {
   const [line = ''] = asError(error).message.split('\n')
-  if (error instanceof SqlError || error instanceof KafkaError || ENGINE_FAILURE.test(line)) return error
+  if (error instanceof SqlError || error instanceof KafkaError || ENGINE_FAILURE.test(beforeQuotes(line))) return error
   const message = /[A-Z][\w ]* Error: .*/.exec(line)?.[0]
   if (message === undefined) return error
   return new StepError(isOutOfMemory(error) ? undefined : 'expression', userText(message))

@@ -5,7 +5,7 @@ import { SqlError } from '../../sql-error.ts'
 import { askBroker } from '../calls.ts'
 import { planQuery } from '../plan/plan-query.ts'
 import type { Plan } from '../plan/plan.ts'
-import { kindText, type QueryConfig, queryTextOf } from '../query-config.ts'
+import { kindText, type QueryConfig, queryTextOf, VERSION_2_LEVEL, versionOf } from '../query-config.ts'
 import { recordsSelect } from '../run/output-rows.ts'
 import { StateTables } from '../run/state-tables.ts'
 import { Stepper } from '../run/stepper.ts'
@@ -14,7 +14,7 @@ import { checkOptions, checkTaskCount } from './check-options.ts'
 import { inputStarts, skippedInput } from './input-starts.ts'
 import { checkExistingTopics, createTopics } from './output-topics.ts'
 import type { CreateStatement } from './parse.ts'
-import { outdatedReaders } from './readers.ts'
+import { outdatedReaders, renamedColumns } from './readers.ts'
 import { valueSchemaOf } from './value-schema.ts'
 
 export interface Done {
@@ -50,6 +50,8 @@ export async function createQuery(
   const continued = kind === 'stream' && !hasState && previous?.config.hasState === false ? previous : undefined
   const starts = await inputStarts(context, plan, options, continued?.config)
   if (previous === null) checkTaskCount(statement, starts)
+  const version = versionOf(tables, plan)
+  if (version === 2) await askBroker(context, 'sql.raiseLevel', { level: VERSION_2_LEVEL })
   const { columns, key } = plan.output
   const schema = options.format === 'json_schema' && {
     schemaId: await askBroker(context, 'sql.registerSchema', {
@@ -58,14 +60,18 @@ export async function createQuery(
     })
   }
   const output = { ...(await createTopics(context, statement, plan)), columns, key, ...schema }
-  const config: QueryConfig = { version: 1, kind, select, options, tables, hasState, starts, output }
+  const config: QueryConfig = { version, kind, select, options, tables, hasState, starts, output }
   if (previous === null) {
     await askBroker(context, 'sql.create', { name, config })
-    return { message: `Created ${subject}.` }
+    return { message: `Created ${subject}.`, warnings: renamedColumns(name, plan.output) }
   }
   const skipped =
     (continued && (await unlessFailed(skippedInput(context, { ...continued, groupId: found!.groupId }, starts)))) ?? []
-  const warnings = [...skipped, ...(await outdatedReaders(context, name, columns))]
+  const warnings = [
+    ...skipped,
+    ...renamedColumns(name, plan.output),
+    ...(await outdatedReaders(context, name, columns))
+  ]
   await askBroker(context, 'sql.replace', { previous, config, keepState: continued !== undefined })
   if (continued !== undefined) return { message: `Replaced ${subject}. It continues where it was.`, warnings }
   const effect =

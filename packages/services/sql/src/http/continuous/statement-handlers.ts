@@ -28,6 +28,10 @@ export function statementHandlers(node: HttpNode, caller: Caller): OutcomeHandle
       await checkCycles(node, name, topics)
       return null
     },
+    async 'sql.raiseLevel'({ level }) {
+      await jobsOf(node).raiseLevel(level, 'This query')
+      return null
+    },
     'sql.registerSchema': async ({ subject, schema }) =>
       (await registryOf(node).register(caller, subject, { schema, schemaType: 'JSON' })).id,
     async 'sql.create'({ name, config }) {

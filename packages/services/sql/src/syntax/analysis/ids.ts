@@ -15,14 +15,29 @@ export const substitute = (sql: string, valueOf: (id: Id) => string | undefined)
 
 export const readsOnly = (sql: string, ids: readonly Id[]): boolean => idsIn(sql).every((id) => ids.includes(id))
 
+const FIRST_OPTIONAL_ID = 1e9
+
 /** Gives out ids, and knows the type of each. */
 export class ColumnTypes {
   readonly #types = new Map<Id, string>()
+  readonly #optional = new Set<Id>()
 
   add(type: string): Id {
-    const id = `__c${this.#types.size}`
+    const id = `__c${this.#types.size - this.#optional.size}`
     this.#types.set(id, type)
     return id
+  }
+
+  /** Adds a column that saved state may lack. Its id sorts after all others, so it moves no column of a state table. */
+  addOptional(type: string): Id {
+    const id = `__c${FIRST_OPTIONAL_ID + this.#optional.size}`
+    this.#types.set(id, type)
+    this.#optional.add(id)
+    return id
+  }
+
+  isOptional(id: Id): boolean {
+    return this.#optional.has(id)
   }
 
   of(id: Id): string {

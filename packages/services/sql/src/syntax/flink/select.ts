@@ -1,3 +1,5 @@
+import { RANK_COLUMN } from '../../continuous/plan/plan.ts'
+import type { Column } from '../../engine/database.ts'
 import { flinkName, untranslatable } from '../../flink/dialect.ts'
 import { columnRef } from '../build.ts'
 import type { Expression, Query, Select, TableRef } from '../tree.ts'
@@ -14,15 +16,35 @@ interface Result extends Pick<Relation, 'sql' | 'carried' | 'isTable' | 'window'
   readonly outputs: readonly Output[]
 }
 
-/** Translates a whole query. If a view over a table does not select `_key`, Gregor adds it as the first of `width` columns. */
-export async function resultRelation(context: Context, query: Query, width: number | undefined): Promise<Relation> {
+/** Translates a whole query. `columns` may include a first `_key` and a last `_rank` that Gregor has added to a view. */
+export async function resultRelation(
+  context: Context,
+  query: Query,
+  columns: readonly Column[] = []
+): Promise<Relation> {
   const probe = await queryRelation(
     { ...context, findings: { ...context.findings, sources: [], reachesMs: [] } },
     query
   )
-  if (width === undefined || probe.fields.length === width || query.type !== 'SELECT_NODE')
-    return queryRelation(context, query)
-  return queryRelation(context, { ...query, select_list: [columnRef('_key'), ...query.select_list] })
+  if (probe.fields.length >= columns.length || query.type !== 'SELECT_NODE') return queryRelation(context, query)
+  const isAdded = (name: string): boolean =>
+    columns.some((column) => column.name === name) && !probe.fields.some((field) => isNamed(field.name, name))
+  const first = isAdded('_key') ? [columnRef('_key')] : []
+  const last = isAdded(RANK_COLUMN) ? [{ ...rankOf(query), alias: RANK_COLUMN }] : []
+  return queryRelation(context, { ...query, select_list: [...first, ...query.select_list, ...last] })
+}
+
+/** Finds the row number of a top N, if it is the only window function and is in QUALIFY or in the subquery of FROM. */
+function rankOf(select: Select): Expression {
+  const { qualify, from_table: from } = select
+  const windowsIn = (nodes: Parameters<typeof expressionsIn>[0]) =>
+    expressionsIn(nodes).filter((node) => node.class === 'WINDOW')
+  const inner =
+    from.type === 'SUBQUERY' && from.subquery.node.type === 'SELECT_NODE' ? from.subquery.node.select_list : []
+  const [rank, other] = windowsIn(select)
+  if (rank && !other && windowsIn(qualify).includes(rank)) return rank
+  if (rank && !other && inner.includes(rank) && rank.alias !== '') return columnRef(rank.alias)
+  throw untranslatable('this top N without its row number in the select list')
 }
 
 /** Translates a query into a subquery of a FROM clause, to which the outer query refers as `label`. */

@@ -8,7 +8,7 @@ export const OPEN_OBJECT = 0x7b
 export const CLOSE_OBJECT = 0x7d
 const COMMA = 0x2c
 const COLON = 0x3a
-export const BACKSLASH = 0x5c
+const BACKSLASH = 0x5c
 const MINUS = 0x2d
 const ZERO = 0x30
 

@@ -12,7 +12,7 @@ import {
 } from '@gregor/protocol'
 import type { SchemaTag } from '@gregor/schemas'
 import { type Chunk, CHUNK_ROWS_MAX } from '../../engine/chunk.ts'
-import type { TableDefinition } from '../table.ts'
+import { escapedKeyColumn, type TableDefinition } from '../table.ts'
 import { HeadersVector } from './headers-vector.ts'
 import { QUOTE } from './json-cursor.ts'
 import { RowReader, setPrintable } from './row-reader.ts'
@@ -81,6 +81,7 @@ export class RecordDecoder {
       _offset: ifUsed('_offset', new Vector(8)),
       _timestamp: ifUsed('_timestamp', new Vector(8)),
       _key: ifUsed('_key', new StringVector()),
+      [escapedKeyColumn.name]: ifUsed(escapedKeyColumn.name, new Vector(1)),
       _headers: ifUsed('_headers', new HeadersVector()),
       _value: ifUsed('_value', new StringVector()),
       _error: ifUsed('_error', new StringVector())
@@ -158,7 +159,12 @@ export class RecordDecoder {
   #setKey(row: number, bytes: Buffer, { keyStart, keyBytes }: SkimmedRecord, decoded: Decoded): void {
     const { _key: keys } = this.#metadata
     if (keys === undefined || keyBytes < 0) return
-    if (decoded?.ok !== true) return setPrintable(keys, row, bytes, keyStart, keyStart + keyBytes)
+    if (decoded?.ok !== true) {
+      if (!setPrintable(keys, row, bytes, keyStart, keyStart + keyBytes)) return
+      const flags = this.#metadata[escapedKeyColumn.name]
+      flags?.data.setUint8(row, 1)
+      return flags?.setValid(row)
+    }
     const json = decoded.value
     const isPlainString = json.length > 1 && json[0] === QUOTE && json.at(-1) === QUOTE && !json.includes('\\')
     setPrintable(keys, row, json, isPlainString ? 1 : 0, json.length - (isPlainString ? 1 : 0))

@@ -3,27 +3,24 @@ import type { VectorData } from '../../engine/chunk.ts'
 import { parseType } from '../../engine/types.ts'
 import type { TableDefinition } from '../table.ts'
 import type { ColumnReader } from './column-reader.ts'
-import { BACKSLASH, CLOSE_OBJECT, invalidJson, JsonCursor, OPEN_OBJECT } from './json-cursor.ts'
+import { CLOSE_OBJECT, invalidJson, JsonCursor, OPEN_OBJECT } from './json-cursor.ts'
 import { readerFor, StructReader } from './nested-readers.ts'
 import { StringVector } from './vector.ts'
 
-/** Stores text as it is. In other data, each byte that is not printable ASCII is written as `\xNN`, as in a BLOB. */
-export function setPrintable(vector: StringVector, row: number, bytes: Buffer, start: number, end: number): void {
+/**
+ * Stores text as it is. In other data, each byte that is not printable ASCII is written as `\xNN`, as in a BLOB, and the
+ * result is true.
+ */
+export function setPrintable(vector: StringVector, row: number, bytes: Buffer, start: number, end: number): boolean {
   let allBits = 0
   for (let at = start; at < end; at++) allBits |= bytes[at]!
-  if (allBits < 0x80 || isUtf8(bytes.subarray(start, end))) return vector.setBytes(row, bytes, start, end)
+  if (allBits < 0x80 || isUtf8(bytes.subarray(start, end))) {
+    vector.setBytes(row, bytes, start, end)
+    return false
+  }
   const escaped = (byte: string): string => `\\x${byte.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`
   vector.setText(row, bytes.toString('latin1', start, end).replaceAll(/[^ -[\]-~]/g, escaped))
-}
-
-/** Reverses `setPrintable`. Text that only resembles its output is unchanged, unless it would stand for invalid UTF-8. */
-export function fromPrintable(text: Uint8Array): Uint8Array {
-  if (!text.includes(BACKSLASH)) return text
-  const escaped = Buffer.from(text).toString('latin1')
-  if (!/^(?:[ -[\]-~]|\\x[\dA-F]{2})*$/.test(escaped)) return text
-  const unescaped = escaped.replaceAll(/\\x(..)/g, (_, hex: string) => String.fromCodePoint(Number.parseInt(hex, 16)))
-  const bytes = Buffer.from(unescaped, 'latin1')
-  return isUtf8(bytes) ? text : bytes
+  return true
 }
 
 /** Converts the value of a record to the columns of its table. */

@@ -53,7 +53,7 @@ export const columnsOf = (side: Side, { on }: Sides, ...needed: readonly (readon
   within(union(...needed, idsIn(on)), side.ids)
 
 const originIds = ({ origin }: Stage): Id[] =>
-  origin ? [origin.timestamp, origin.key, origin.partition, origin.offset] : []
+  origin ? [origin.timestamp, origin.key, origin.isKeyEscaped, origin.partition, origin.offset] : []
 
 export const joinSql = ({ type, on }: Sides, left: string, right: string): string =>
   `(FROM ${left} l ${type} JOIN ${right} r ON ${on})`

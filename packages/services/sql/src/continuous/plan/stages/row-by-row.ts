@@ -75,12 +75,13 @@ export function unionAll(plan: PlanBuilder, { ids, branches }: Union, inputs: re
   const origin = {
     timestamp: plan.types.add('TIMESTAMP'),
     key: plan.types.add('VARCHAR'),
+    isKeyEscaped: plan.types.addOptional('BOOLEAN'),
     partition: plan.types.add('INTEGER'),
     offset: plan.types.add('BIGINT')
   }
   const sides = inputs.map((input, index) => {
     const values = new Map<Id, string | undefined>(ids.map((id, column) => [id, branches[index]?.values[column]]))
-    for (const name of ['timestamp', 'key', 'partition', 'offset'] as const)
+    for (const name of ['timestamp', 'key', 'isKeyEscaped', 'partition', 'offset'] as const)
       values.set(origin[name], input.origin?.[name])
     return { input, valueOf: (id: Id) => values.get(id) ?? `NULL::${plan.types.of(id)}` }
   })

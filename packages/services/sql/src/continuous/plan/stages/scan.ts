@@ -1,6 +1,7 @@
 import { quoteName } from '../../../engine/quote.ts'
 import { idsIn, substitute } from '../../../syntax/analysis/ids.ts'
 import type { Id, Scan } from '../../../syntax/analysis/relation.ts'
+import { escapedKeyColumn } from '../../../tables/table.ts'
 import type { PlanBuilder } from '../builder.ts'
 import { list } from '../fragments.ts'
 import type { Input } from '../inputs.ts'
@@ -20,7 +21,9 @@ const select = (scan: Scan, input: Input, ids: readonly Id[]): string =>
   list(ids.map((id) => `${use(scan, input, id)} AS ${id}`))
 
 /** Every record is a row. With the role `table`, these include tombstones, and no record is late. */
-export function recordsOf(plan: PlanBuilder, scan: Scan, role: Input['role']): Stage {
+export function recordsOf(plan: PlanBuilder, topic: Scan, role: Input['role']): Stage {
+  const isKeyEscaped = plan.types.addOptional(escapedKeyColumn.type)
+  const scan = { ...topic, columns: [...topic.columns, { name: escapedKeyColumn.name, id: isKeyEscaped }] }
   const input = plan.inputs.of(scan.table, role)
   const [timestamp, key, partition, offset] = [
     idOf(scan, '_timestamp'),
@@ -33,7 +36,7 @@ export function recordsOf(plan: PlanBuilder, scan: Scan, role: Input['role']): S
     isTable: role === 'table',
     keys: [],
     windows: [],
-    origin: { timestamp, key, partition, offset, isInOrder: true },
+    origin: { timestamp, key, isKeyEscaped, partition, offset, isInOrder: true },
     trackTime: (time, isLate) => {
       if (role === 'table' || idsIn(time).length === 0) return undefined
       const sql = substitute(time, (id) => use(scan, input, id))

@@ -10,6 +10,7 @@ export function windowFunction(plan: PlanBuilder, input: Stage, over: Over): Sta
   const { id, name, partition, limit } = over
   const partitionKeys = name === 'row_number' ? keysWithOneBound(input, partition) : []
   const keys = [...(limit === 1 ? partitionKeys : []), ...partitionKeys.map((key) => [...key, id]), ...input.keys]
+  if (name === 'row_number' && limit !== undefined) plan.rowNumbers.push(id)
   const window = windowAmong(input, partition)
   if (window) {
     const source = untilClosed(plan, input, window)

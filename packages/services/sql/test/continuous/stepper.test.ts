@@ -1,0 +1,88 @@
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import type { Producer } from '@gregor/client'
+import type { ChildContext } from '@gregor/jobs'
+import { batchesOf, buildRecordBatch, type NewRecord } from '@gregor/protocol'
+import { planQuery } from '../../src/continuous/plan/plan-query.ts'
+import type { QueryConfig } from '../../src/continuous/query-config.ts'
+import { layoutOf } from '../../src/continuous/run/checkpoint.ts'
+import { InputPartition } from '../../src/continuous/run/input-partition.ts'
+import { recordsSelect } from '../../src/continuous/run/output-rows.ts'
+import { OutputWriter } from '../../src/continuous/run/output-writer.ts'
+import { decodedRows, keyText, valueText } from '../../src/continuous/run/state-format.ts'
+import { Stepper } from '../../src/continuous/run/stepper.ts'
+import { DuckDatabase } from '../../src/io/duckdb.ts'
+import { tables } from '../plan/tables.ts'
+
+let db: DuckDatabase
+beforeAll(async () => void (db = await DuckDatabase.open()))
+afterAll(() => db.close())
+
+const context = { clock: { wallMs: () => 0 } } as ChildContext
+const config = { kind: 'stream', options: {}, output: { partitions: 1 } } as QueryConfig
+
+/** Runs a stream over records of the topic `a`, and collects the keys that it writes. */
+async function start(select: string) {
+  const plan = await planQuery(db, { kind: 'stream', select }, tables)
+  const stepper = new Stepper(context, db, { plan, select: recordsSelect(plan, 'stream'), rowBytesMax: Infinity })
+  await stepper.createTables()
+  const written: (Buffer | null)[] = []
+  const append = (_topic: string, _partition: number, { key }: NewRecord) => written.push(key && Buffer.from(key))
+  const writer = new OutputWriter(context, { append } as unknown as Producer, 'out', config)
+  const feed = async (keys: readonly (Buffer | null)[], row: object = { k: 1, t: '1970-01-01T00:00:00Z' }) => {
+    const value = Buffer.from(JSON.stringify(row))
+    const bytes = buildRecordBatch({ records: keys.map((key) => ({ key, value, headers: [], timestamp: 0 })) })
+    const input = plan.inputs.find(({ table }) => table.topic === 'a')!
+    const partition = new InputPartition(input, { partition: 0, topicId: '', offset: 0 })
+    const fetch = { records: { bytes, batches: [...batchesOf(bytes)] }, nextOffset: keys.length, highWatermark: 0 }
+    partition.accept(fetch, { startedAtMs: 0, hadRecords: true })
+    writer.write((await stepper.run([partition.peek(Infinity)], -Infinity, () => -Infinity)).rows)
+  }
+  const closeWindows = async () => writer.write((await stepper.run([], -Infinity, () => 1e9)).rows)
+  /** Saves and restores each state table. Without optional columns, its rows are those of an earlier version. */
+  const restart = async ({ hasOptional }: { hasOptional: boolean }) => {
+    for (const table of plan.state) {
+      const saved = hasOptional ? table : { ...table, columns: table.columns.slice(0, layoutOf(table).types.length) }
+      const records = `(SELECT ${keyText(saved, 's')} AS _key, ${valueText(saved, 's')} AS _value FROM ${table.name} s)`
+      await db.run(`CREATE OR REPLACE TEMP TABLE ${table.name} AS ${decodedRows(table, records)}`)
+    }
+  }
+  return { written, feed, closeWindows, restart }
+}
+
+describe('the record key of a stream', () => {
+  const texts = [String.raw`\xFF`, String.raw`\xDEADBEEF`, String.raw`é\x5C\\`, ''].map((text) => Buffer.from(text))
+  const keys = [Buffer.of(0xff), ...texts, Buffer.of(0x5c, 0xff), null]
+  const leftJoin = 'SELECT a._key FROM a LEFT JOIN b ON b.t BETWEEN a.t AND a.t + INTERVAL 1 SECOND'
+
+  test.each([
+    'SELECT k FROM a',
+    'SELECT k FROM b UNION ALL SELECT k FROM a',
+    'SELECT a.k FROM c RIGHT JOIN a USING (k)',
+    leftJoin,
+    'SELECT a.k FROM a ASOF LEFT JOIN b USING (t)',
+    'SELECT k FROM session(a, t, INTERVAL 1 SECOND)',
+    'SELECT rank() OVER (PARTITION BY window_end ORDER BY k) AS place FROM tumble(a, t, INTERVAL 1 SECOND)'
+  ])('has the bytes of the source record in %s', async (select) => {
+    const { written, feed, closeWindows, restart } = await start(select)
+    await feed(keys)
+    await restart({ hasOptional: true })
+    await closeWindows()
+    expect(written).toEqual(keys)
+  })
+
+  test('is the text of _key for a row that an earlier version has saved', async () => {
+    const { written, feed, closeWindows, restart } = await start(leftJoin)
+    await feed(texts)
+    await restart({ hasOptional: false })
+    await closeWindows()
+    expect(written).toEqual(texts)
+  })
+})
+
+test.each(['IO Error: disk full', 'Out of Memory Error: heap'])(
+  'a record is blamed for a failed expression although its value is "%s"',
+  async (g) => {
+    const { feed } = await start('SELECT g::INTEGER AS n FROM a')
+    await expect(feed([null], { g })).rejects.toMatchObject({ blame: 'expression' })
+  }
+)

@@ -1,0 +1,46 @@
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { planQuery } from '../../src/continuous/plan/plan-query.ts'
+import { versionOf } from '../../src/continuous/query-config.ts'
+import { renamedColumns } from '../../src/continuous/statements/readers.ts'
+import { DuckDatabase } from '../../src/io/duckdb.ts'
+import { inferColumns } from '../../src/tables/infer.ts'
+import { tables } from '../plan/tables.ts'
+import { load, parsed } from '../tables/load.ts'
+
+let db: DuckDatabase
+beforeAll(async () => void (db = await DuckDatabase.open()))
+afterAll(() => db.close())
+
+const fields = [
+  { field: 'day', type: 'int32', name: 'org.apache.kafka.connect.data.Date' },
+  { field: 'price', type: 'bytes', name: 'org.apache.kafka.connect.data.Decimal', parameters: { scale: '2' } }
+]
+const payload = { day: 1, price: 'BNI=' }
+const event = Buffer.from(JSON.stringify({ schema: { type: 'struct', optional: false, fields }, payload }))
+
+test.each([
+  ['SELECT k, count(*) FROM a GROUP BY k', 1],
+  ['SELECT k, row_number() OVER (ORDER BY v) AS place FROM a QUALIFY place <= 3', 1],
+  ['SELECT k FROM a QUALIFY row_number() OVER (ORDER BY v) <= 3', 2],
+  ['SELECT max(payload.day) FROM events', 2]
+])('%s is stored with version %i', async (select, version) => {
+  const table = select.endsWith('events')
+    ? { topic: 'events', isCompacted: false, ...inferColumns([event]) }
+    : tables.get('a')!
+  const plan = await planQuery(db, { kind: 'view', select }, new Map([[table.topic, table]]))
+  expect(versionOf([table], plan)).toBe(version)
+})
+
+test('the columns of a query of version 1 ignore the Kafka Connect schema in a record', async () => {
+  const columns = [{ name: 'payload', type: 'STRUCT("day" BIGINT, price VARCHAR)' }]
+  expect(parsed(await load(db, { columns }, [event]))).toEqual([{ payload, _error: null }])
+})
+
+test.each([
+  ['SELECT _key, _offset AS _Partition, v FROM c', ['_Partition as _Partition_1']],
+  ['SELECT _key, count(*) FROM a GROUP BY _key', []],
+  ['SELECT _key, g, count(*) FROM a GROUP BY ALL', ['_key as _key_1']]
+])('the view %s warns about the columns that are read back under other names', async (select, expected) => {
+  const { output } = await planQuery(db, { kind: 'view', select }, tables)
+  expect(renamedColumns('out', output)).toEqual(expected.map((text) => expect.stringContaining(text)))
+})
