@@ -1,7 +1,8 @@
 import { partitionsIn } from '../consumer/assignment.ts'
 import type { GroupContext } from '../context.ts'
 import type { Heartbeat } from './admit.ts'
-import { isKnownOffset, NO_TASKS, offsetIn, type TaskOffsets } from './assignors/tasks.ts'
+import { isKnownOffset, NO_TASKS, offsetIn } from './assignors/tasks.ts'
+import { type Reports, reportedLag } from './assignors/warmups.ts'
 import { taskKey } from './records.ts'
 import type { WarmupProgress } from './soft-state.ts'
 
@@ -15,7 +16,8 @@ const UNKNOWN_LAG_MS_MAX = 600_000
  *
  * Kafka Streams 4.4 learns a changelog's end offset only from records that it restores, so it never knows the lag of a
  * task that has an empty or idle changelog. Such a warm-up counts as caught up once its offset grows by at most
- * `streams.acceptable.recovery.lag` within SAMPLE_MS.
+ * `streams.acceptable.recovery.lag` within SAMPLE_MS. A task that is missing from the end offsets may not have started
+ * to restore yet, so only UNKNOWN_LAG_MS_MAX applies to it.
  */
 export function updateReport(context: GroupContext, { group, memberId, config, isJoin, input }: Heartbeat): void {
   const { reports } = context.streamsSoftStateOf(group.groupId)
@@ -25,32 +27,30 @@ export function updateReport(context: GroupContext, { group, memberId, config, i
   const nowMs = context.now.monotonicMs
   const progress = new Map<string, WarmupProgress>()
   for (const task of partitionsIn((group.target.get(memberId) ?? NO_TASKS).warmup)) {
-    const endOffset = offsetIn(taskEndOffsets, ...task)
-    if (endOffset === undefined || isKnownOffset(endOffset)) continue
-    const offset = offsetIn(taskOffsets, ...task) ?? 0
+    if (reportedLag({ offsets: taskOffsets, endOffsets: taskEndOffsets }, ...task) !== Infinity) continue
+    const reported = offsetIn(taskOffsets, ...task) ?? 0
+    const offset = offsetIn(taskEndOffsets, ...task) === undefined ? undefined : isKnownOffset(reported) ? reported : 0
     const sample = { startMs: nowMs, sampledMs: nowMs, offset, isCaughtUp: false }
     const last = before?.progress.get(taskKey(...task)) ?? sample
-    const hasSlowed = offset - last.offset <= config['streams.acceptable.recovery.lag']
+    const growth = offset === undefined || last.offset === undefined ? Infinity : offset - last.offset
+    const hasSampled = nowMs - last.sampledMs >= SAMPLE_MS
+    const hasSlowed = hasSampled && growth <= config['streams.acceptable.recovery.lag']
     const isCaughtUp = last.isCaughtUp || hasSlowed || nowMs - last.startMs >= UNKNOWN_LAG_MS_MAX
-    const isDue = nowMs - last.sampledMs >= SAMPLE_MS
-    progress.set(taskKey(...task), isDue ? { ...sample, startMs: last.startMs, isCaughtUp } : last)
+    const next = hasSampled || last.offset === undefined ? sample : last
+    progress.set(taskKey(...task), { ...next, startMs: last.startMs, isCaughtUp })
   }
   reports.set(memberId, { version: input.version, taskOffsets, taskEndOffsets, progress })
 }
 
 /** A member that this coordinator has not heard from yet is assumed to be able to report its lag. */
-export function reportedOffsets(
-  context: GroupContext,
-  groupId: string,
-  memberId: string
-): { readonly offsets: TaskOffsets; readonly endOffsets: TaskOffsets | undefined } {
+export function reportedOffsets(context: GroupContext, groupId: string, memberId: string): Reports {
   const report = context.streamsSoftStateOf(groupId).reports.get(memberId)
   if (report === undefined) return { offsets: [], endOffsets: [] }
   const { version, taskOffsets: offsets, taskEndOffsets, progress } = report
-  if (version === 0 || progress.size === 0) return { offsets, endOffsets: version === 0 ? undefined : taskEndOffsets }
-  const endOffsets = taskEndOffsets.map((entry) => {
-    const measured = progress.get(taskKey(entry.subtopologyId, entry.partition))
-    return measured?.isCaughtUp === true ? { ...entry, offset: measured.offset } : entry
-  })
-  return { offsets, endOffsets }
+  return {
+    offsets,
+    endOffsets: version === 0 ? undefined : taskEndOffsets,
+    hasFinishedWarmup: (subtopologyId, partition) =>
+      progress.get(taskKey(subtopologyId, partition))?.isCaughtUp === true
+  }
 }

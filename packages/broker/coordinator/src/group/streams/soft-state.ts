@@ -12,7 +12,7 @@ interface MemberReport {
   readonly version: number
   readonly taskOffsets: TaskOffsets
   readonly taskEndOffsets: TaskOffsets
-  /** The warm-up tasks whose end offsets the member does not know, by task key. */
+  /** The warm-up tasks whose lag the member does not report, by task key. */
   readonly progress: ReadonlyMap<string, WarmupProgress>
 }
 
@@ -20,7 +20,8 @@ interface MemberReport {
 export interface WarmupProgress {
   readonly startMs: number
   readonly sampledMs: number
-  readonly offset: number
+  /** Undefined until the member lists the task in its end offsets. */
+  readonly offset: number | undefined
   readonly isCaughtUp: boolean
 }
 

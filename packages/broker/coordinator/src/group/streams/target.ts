@@ -22,9 +22,15 @@ export interface MemberTarget {
 
 /** Bumps the group epoch and computes a new target assignment if necessary. Returns this member's target. */
 export function updateTarget(context: GroupContext, heartbeat: Heartbeat): MemberTarget {
-  const { group, formerId } = heartbeat
+  const { group, formerId, input } = heartbeat
   const epoch = updateEpoch(context, heartbeat)
-  const stored = { epoch: group.header.assignmentEpoch, tasks: group.target.get(formerId) ?? NO_TASKS }
+  const tasks = group.target.get(formerId) ?? NO_TASKS
+  // A new coordinator may plan warm-ups for a member before it learns that the member uses version 0. The next target
+  // replaces them.
+  const stored = {
+    epoch: group.header.assignmentEpoch,
+    tasks: input.version === 0 ? { ...tasks, warmup: NO_TASKS.warmup } : tasks
+  }
   if (epoch <= stored.epoch) return stored
   const delay = delayOf(context, heartbeat)
   return delay === undefined ? { epoch, tasks: assign(context, heartbeat, epoch) } : { ...stored, delay }

@@ -62,6 +62,57 @@ describe('a stateful task that moves to another process', () => {
     expect(story.beat(b).taskOffsetIntervalMs).toBe(60_000)
   })
 
+  const at = (offset: number) => [{ subtopologyId: '0', partition: 1, offset }]
+  test.each([
+    ['nothing', {}, 600],
+    ['only the offset', { taskOffsets: at(7) }, 600],
+    ['only the end offset', { taskEndOffsets: at(0) }, 10],
+    ['only an unknown end offset', { taskEndOffsets: at(2 ** 63) }, 10],
+    ['an unknown offset', { taskOffsets: at(-3), taskEndOffsets: at(50_000) }, 10],
+    ['two unknown offsets', { taskOffsets: at(2 ** 63), taskEndOffsets: at(2 ** 63) }, 10]
+  ])('is handed over although the new owner reports %s', (_, report, seconds) => {
+    const { story, a, b } = scaledOut()
+    for (let second = 0; second <= seconds; second += 10) {
+      expect(a.active).toEqual(['0_0', '0_1'])
+      story.beat(b, report)
+      story.settle(a, b)
+      story.advance(10_000)
+    }
+    expect([a.active, b.active]).toEqual([['0_0'], ['0_1']])
+  })
+
+  test('gets a full measuring period after the new owner first reports it', () => {
+    const { story, a, b } = scaledOut()
+    story.beat(b)
+    story.advance(30_000)
+    story.beat(b, { taskOffsets: at(0), taskEndOffsets: at(2 ** 63) })
+    story.advance(9000)
+    story.settle(a, b)
+    expect(b.warmup).toEqual(['0_1'])
+    story.advance(1000)
+    story.settle(b, a)
+    expect(b.active).toEqual(['0_1'])
+  })
+
+  test('is never a warm-up of a member with version 0, even if a new coordinator has not heard from it yet', () => {
+    const settings = { 'group.streams.num.warmup.replicas': 2, 'group.streams.assignment.interval.ms': 1000 }
+    const before = new StreamsStory(settings)
+    const [a] = before.start(thread('a'))
+    const b = thread('b')
+    before.enter(b, {}, 0)
+    const story = before.reload()
+    story.advance(1000)
+    story.beat(a)
+    expect(story.describeStreams().members[1]!.targetAssignment.warmupTasks).toHaveLength(1)
+    for (let round = 0; round < 4; round++) {
+      story.beat(b, {}, 0)
+      expect(b.warmup).toEqual([])
+      story.beat(a)
+      story.advance(1000)
+    }
+    expect([a.active, b.active]).toEqual([['0_0'], ['0_1']])
+  })
+
   test('moves at once if the new owner uses version 0, which cannot report its lag', () => {
     const { a, b } = scaledOut(0)
     expect([a.active, b.warmup]).toEqual([['0_0'], []])

@@ -13,6 +13,8 @@ export interface StickyMember {
   readonly offsets: TaskOffsets
   /** Undefined for a member with version 0 of the heartbeat, which cannot report its lag and gets no warm-ups. */
   readonly endOffsets?: TaskOffsets | undefined
+  /** Whether a warm-up task counts as caught up although its lag is unknown. */
+  readonly hasFinishedWarmup?: (subtopologyId: string, partition: number) => boolean
 }
 
 export interface StickyInput {

@@ -1,7 +1,7 @@
 import type { Model, StickyMember, Task, Thread, WarmupSettings } from './model.ts'
 import { isKnownOffset, offsetIn, type TaskSet } from './tasks.ts'
 
-type Reports = Pick<StickyMember, 'offsets' | 'endOffsets'>
+export type Reports = Pick<StickyMember, 'offsets' | 'endOffsets' | 'hasFinishedWarmup'>
 
 /**
  * Keeps a running stateful task on its current member if the new owner would first have to restore the state. For up to
@@ -53,8 +53,11 @@ function copiesWhileWaiting({ runner, warmup, formerStandbys, copies }: Task): T
   return kept
 }
 
+const lagOf = (reports: Reports, subtopologyId: string, partition: number): number =>
+  reports.hasFinishedWarmup?.(subtopologyId, partition) === true ? 0 : reportedLag(reports, subtopologyId, partition)
+
 /** Returns Infinity if the member has not reported both offsets of the task. */
-function lagOf({ offsets, endOffsets = [] }: Reports, subtopologyId: string, partition: number): number {
+export function reportedLag({ offsets, endOffsets = [] }: Reports, subtopologyId: string, partition: number): number {
   const endOffset = offsetIn(endOffsets, subtopologyId, partition) ?? -1
   if (!isKnownOffset(endOffset)) return Infinity
   const offset = offsetIn(offsets, subtopologyId, partition) ?? -1
