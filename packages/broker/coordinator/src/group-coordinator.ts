@@ -176,8 +176,7 @@ export class GroupCoordinator {
         requestId,
         request,
         version,
-        clientId: client.clientId,
-        clientHost: client.clientHost,
+        ...client,
         newMemberUuid: newMemberUuid(this.options.random)
       }),
       failure: (errorCode) => joinFailure(errorCode, request.memberId)

@@ -1,6 +1,5 @@
 import { advertisedVersionMin } from '@gregor/protocol'
 import { ListOffsetsApi } from '@gregor/protocol/messages/list-offsets'
-import { JoinGroupApi } from '@gregor/protocol/messages/join-group'
 import { HeartbeatApi } from '@gregor/protocol/messages/heartbeat'
 import { LeaveGroupApi } from '@gregor/protocol/messages/leave-group'
 import { SyncGroupApi } from '@gregor/protocol/messages/sync-group'
@@ -17,6 +16,7 @@ import { metadataAccess } from '../access/apis/03-metadata.ts'
 import { offsetCommitAccess } from '../access/apis/08-offset-commit.ts'
 import { offsetFetchAccess } from '../access/apis/09-offset-fetch.ts'
 import { findCoordinatorAccess } from '../access/apis/10-find-coordinator.ts'
+import { joinGroupAccess } from '../access/apis/11-join-group.ts'
 import { createTopicsAccess } from '../access/apis/19-create-topics.ts'
 import { deleteTopicsAccess } from '../access/apis/20-delete-topics.ts'
 import { offsetDeleteAccess } from '../access/apis/47-offset-delete.ts'
@@ -147,7 +147,7 @@ const apis: readonly ApiRow<HandlerPorts>[] = [
   row(offsetCommitHandler, offsetCommitAccess),
   row(offsetFetchHandler, offsetFetchAccess, { betweenBrokers: true }),
   row(findCoordinatorHandler, findCoordinatorAccess),
-  row(joinGroupHandler, onOne(JoinGroupApi, group.read, groupIdOf)),
+  row(joinGroupHandler, joinGroupAccess),
   row(heartbeatHandler, onOne(HeartbeatApi, group.read, groupIdOf)),
   row(leaveGroupHandler, onOne(LeaveGroupApi, group.read, groupIdOf)),
   row(syncGroupHandler, onOne(SyncGroupApi, group.read, groupIdOf)),

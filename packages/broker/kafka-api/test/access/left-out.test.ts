@@ -1,10 +1,11 @@
 // Tests that a response omits any information that the client is not authorized to see.
 import { describe, expect, test } from '@jest/globals'
 import { ZERO_TOPIC_ID } from '@gregor/base'
-import { ErrorCode } from '@gregor/protocol'
+import { encodeVersioned, ErrorCode } from '@gregor/protocol'
 import { AddPartitionsToTxnApi } from '@gregor/protocol/messages/add-partitions-to-txn'
 import { ConsumerGroupDescribeApi } from '@gregor/protocol/messages/consumer-group-describe'
 import { ConsumerGroupHeartbeatApi } from '@gregor/protocol/messages/consumer-group-heartbeat'
+import { encodeConsumerProtocolSubscription } from '@gregor/protocol/messages/consumer-protocol-subscription'
 import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
 import { DescribeClusterApi } from '@gregor/protocol/messages/describe-cluster'
 import { DescribeGroupsApi } from '@gregor/protocol/messages/describe-groups'
@@ -12,6 +13,7 @@ import { DescribeLogDirsApi } from '@gregor/protocol/messages/describe-log-dirs'
 import { DescribeTopicPartitionsApi } from '@gregor/protocol/messages/describe-topic-partitions'
 import { DescribeTransactionsApi } from '@gregor/protocol/messages/describe-transactions'
 import { InitProducerIdApi } from '@gregor/protocol/messages/init-producer-id'
+import { JoinGroupApi } from '@gregor/protocol/messages/join-group'
 import { ListGroupsApi } from '@gregor/protocol/messages/list-groups'
 import { ListTransactionsApi } from '@gregor/protocol/messages/list-transactions'
 import { MetadataApi } from '@gregor/protocol/messages/metadata'
@@ -134,6 +136,31 @@ test('a subscription pattern matches only topics that the client may access, and
   expect(await describeGroup()).toMatchObject({ errorCode: 0, members: [{ memberId: 'm' }] })
   harness.cluster.replay([{ type: 'removeAcl', acl: aclFor(topic.read, { name: 'orders' }) }])
   expect(await describeGroup()).toMatchObject({ errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED, members: [] })
+})
+
+test('the join of a classic member does not add a hidden topic to the pattern of another member', async () => {
+  const harness = await withOrders(topic.read)
+  allow(harness, group.read)
+  const member = { groupId: 'g', memberId: 'm', memberEpoch: 0, rebalanceTimeoutMs: 60_000, topicPartitions: [] }
+  const assignment = async () =>
+    (await harness.call(ConsumerGroupHeartbeatApi, 1, { ...member, subscribedTopicRegex: '[a-z]+' })).assignment
+  const before = await assignment()
+  expect(before?.topicPartitions).toHaveLength(1)
+  harness.groups.onAclsChanged()
+  const metadata = encodeVersioned(
+    encodeConsumerProtocolSubscription,
+    { topics: [], ownedPartitions: [] },
+    { version: 1 }
+  )
+  const join = {
+    groupId: 'g',
+    memberId: '',
+    sessionTimeoutMs: 60_000,
+    protocolType: 'consumer',
+    protocols: [{ name: 'range', metadata }]
+  }
+  expect(await harness.call(JoinGroupApi, 0, join)).toMatchObject({ errorCode: ErrorCode.NONE })
+  expect(await assignment()).toEqual(before)
 })
 
 test('transaction responses omit unauthorized transactions and topics', async () => {

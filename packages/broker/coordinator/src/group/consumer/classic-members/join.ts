@@ -48,7 +48,14 @@ function join(context: GroupContext, group: ConsumerGroup, input: JoinInput): Jo
   const member = describeMember(known.member, input, subscription)
   const records: GroupRecord[] = []
   const owned = byTopicId(subscription.ownedPartitions, context.cluster.topics)
-  const advanced = advanceMember(context, group, { memberId, known, member, owned, records })
+  const advanced = advanceMember(context, group, {
+    memberId,
+    known,
+    member,
+    owned,
+    records,
+    seesTopic: input.seesTopic
+  })
   if ('rejection' in advanced) return reject(advanced.rejection.errorCode)
   const { current } = advanced
   const { rebalanceTimeoutMs } = member

@@ -1,0 +1,16 @@
+import { JoinGroupApi, type JoinGroupRequest, type JoinGroupResponseInput } from '@gregor/protocol/messages/join-group'
+import { allOf, onOne } from '../access.ts'
+import { group, topic } from '../permissions.ts'
+
+/**
+ * In a consumer group, the join of a classic member may match the other members' patterns against new topics. As in
+ * Kafka, they then match only topics that the joining client is allowed to describe.
+ */
+export const joinGroupAccess = allOf<JoinGroupRequest, JoinGroupResponseInput>(
+  onOne(JoinGroupApi, group.read, ({ groupId }) => groupId),
+  {
+    needs: [],
+    guard: ({ request, context, client, proceed }) =>
+      proceed(request, { ...context, mayUseTopic: (name) => client.has(topic.describe, name) })
+  }
+)
