@@ -10,7 +10,14 @@ import { reconcile } from './reconcile.ts'
 import type { ConsumerMember, MemberAssignment } from './records.ts'
 import { updateRegexes } from './regexes.ts'
 import type { Rejection } from './responses.ts'
-import { hashTopics, type Members, type Regexes, sameSubscription, subscribedTopics } from './subscriptions.ts'
+import {
+  hashTopics,
+  type Members,
+  type Regexes,
+  sameSubscription,
+  subscribedTopics,
+  topicsOf
+} from './subscriptions.ts'
 import { computeTarget } from './target.ts'
 
 /** Describes the member that sent a heartbeat or, with the classic protocol, a JoinGroup request. */
@@ -57,6 +64,8 @@ function isQuiet(context: GroupContext, group: ConsumerGroup, { known, member }:
 interface MemberTarget {
   readonly epoch: number
   readonly assignment: Assignment
+  /** The ids of the member's topics. Set only if this request has changed the subscription. */
+  readonly subscribed?: ReadonlySet<string>
 }
 
 /** Applies member and topic changes. Bumps the group epoch and recomputes the target assignment if necessary. */
@@ -78,7 +87,10 @@ function updateGroup(
   records.push(...memberRecords(group, update), ...regexes.records)
   const members = membersAfter(group, update)
   const epoch = updateEpoch(context, group, update, { members, regexes: regexes.topics })
-  return updateTarget(context, group, update, { epoch, members, regexes: regexes.topics })
+  const target = updateTarget(context, group, update, { epoch, members, regexes: regexes.topics })
+  if (known.member === undefined || sameSubscription(known.member, member)) return target
+  const ids = [...topicsOf(member, regexes.topics)].flatMap((name) => context.cluster.topics.byName(name)?.id ?? [])
+  return { ...target, subscribed: new Set(ids) }
 }
 
 function memberRecords(group: ConsumerGroup, { memberId, known, member }: MemberUpdate): readonly GroupRecord[] {
@@ -156,6 +168,7 @@ function reconcileMember(
     target: target.assignment,
     targetEpoch: target.epoch,
     owned,
+    subscribed: target.subscribed,
     isTaken: (topicId, partition) => (group.ownerOf(topicId, partition) ?? self) !== self
   })
   invariant(current.memberEpoch >= known.current.memberEpoch, 'member epochs must never decrease', {

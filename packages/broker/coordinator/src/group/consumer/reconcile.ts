@@ -10,6 +10,8 @@ interface ReconcileInput {
   readonly owned: Assignment | null
   /** Whether another member owns a partition. This includes a partition that the other member is still revoking. */
   readonly isTaken: (topicId: string, partition: number) => boolean
+  /** The ids of the member's topics. Set only if this request has changed the subscription. */
+  readonly subscribed: ReadonlySet<string> | undefined
 }
 
 /** Whether the member's state is recognized. A newer version of Kafka may have written an unknown state. */
@@ -23,8 +25,17 @@ export const isKnownState = (state: number): boolean => state >= MemberState.sta
 export function reconcile(input: ReconcileInput): MemberAssignment {
   const { current, targetEpoch, owned } = input
   if (isReconciled(current, targetEpoch)) return current
-  if (current.state === MemberState.unrevoked && ownsAny(owned, current.pendingRevocation)) return current
+  if (current.state === MemberState.unrevoked && ownsAny(owned, current.pendingRevocation))
+    return revokeUnsubscribed(input)
   return nextStep(input)
+}
+
+/** A member loses the topics that it unsubscribes from at once, even during an earlier revocation (KAFKA-19431). */
+function revokeUnsubscribed({ current, subscribed }: ReconcileInput): MemberAssignment {
+  if (subscribed === undefined) return current
+  const assigned = filterPartitions(current.assigned, (topicId) => () => subscribed.has(topicId))
+  const pendingRevocation = union(current.pendingRevocation, subtract(current.assigned, assigned))
+  return { ...current, assigned, pendingRevocation }
 }
 
 function nextStep({ current, target, targetEpoch, owned, isTaken }: ReconcileInput): MemberAssignment {
