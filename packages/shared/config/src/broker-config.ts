@@ -1,5 +1,6 @@
 import { isDefaultConfig, parseConfigValue } from './config-value.ts'
 import { defaultBrokerConfig, type BrokerConfigValues } from './keys/broker-keys.ts'
+import { isTierPluginKey } from './keys/broker/ignored-keys.ts'
 import { brokerKey, nearestBrokerKey } from './listener-keys.ts'
 
 /** A node's static config: the entries in its file, and the typed value of every key. */
@@ -37,7 +38,7 @@ export function parseBrokerConfig(entries: ReadonlyMap<string, string>): ParsedB
   for (const [name, text] of entries) {
     const key = brokerKey(name)
     if (key === undefined) {
-      unknown.push({ key: name, nearest: nearestBrokerKey(name) })
+      if (!isTierPluginKey(name)) unknown.push({ key: name, nearest: nearestBrokerKey(name) })
       continue
     }
     const parsed = key.whileRunning === true && !isDefaultConfig(key, text) ? notInFile : parseConfigValue(key, text)

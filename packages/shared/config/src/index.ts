@@ -1,6 +1,7 @@
 export * from './config-key.ts'
 export * from './config-value.ts'
 export { ConfigResourceType, type ConfigResourceImage, type ConfigurationsImage } from './configurations-image.ts'
+export { isTierPluginKey } from './keys/broker/ignored-keys.ts'
 export {
   allBrokerKeys,
   brokerKeys,

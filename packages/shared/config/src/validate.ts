@@ -1,7 +1,7 @@
 import { err, ok, type Result } from '@gregor/base'
 import type { ConfigKey } from './config-key.ts'
 import { describeAllowed, defaultConfigText, isDefaultConfig, normalizeConfigText } from './config-value.ts'
-import type { BrokerConfigValues } from './keys/broker-keys.ts'
+import { type BrokerConfigValues, limitedBrokerKeys } from './keys/broker-keys.ts'
 import { parseClientMatch } from './client-match.ts'
 import { allClientMetricsKeys } from './keys/client-metrics-keys.ts'
 import { allGroupKeys } from './keys/consumer-group-keys.ts'
@@ -39,12 +39,8 @@ export function checkTopicConfigs(configs: ReadonlyMap<string, string>): ConfigC
 export function checkGroupConfigs(configs: ReadonlyMap<string, string>, broker: BrokerConfigValues): ConfigCheck {
   const checked = checkAll(configs, { ...known(allGroupKeys), nearest: nearestGroupKey }, 'group')
   if (!checked.ok) return checked
-  for (const { name, least, most } of limitedGroupKeys) {
-    const value = checked.value.values.get(name)
-    if (value === undefined) continue
-    if (least && Number(value) < broker[least]) return wrong(`${name} must not be below ${least} (${broker[least]})`)
-    if (most && Number(value) > broker[most]) return wrong(`${name} must not be above ${most} (${broker[most]})`)
-  }
+  const exceeded = exceededLimit(checked.value.values, limitedGroupKeys, broker)
+  if (exceeded !== undefined) return wrong(exceeded)
   for (const kind of ['consumer', 'share', 'streams'] as const) {
     const names = [`${kind}.heartbeat.interval.ms`, `${kind}.session.timeout.ms`] as const
     if (!names.some((name) => configs.has(name))) continue
@@ -82,6 +78,21 @@ const limitedGroupKeys = [
   ...limitedStreamsKeys
 ]
 
+/** Describes the first value that is outside the broker's limits. */
+function exceededLimit(
+  values: ReadonlyMap<string, string>,
+  keys: typeof limitedGroupKeys | typeof limitedBrokerKeys,
+  broker: BrokerConfigValues
+): string | undefined {
+  for (const { name, least, most } of keys) {
+    const value = values.get(name)
+    if (value === undefined) continue
+    if (least && Number(value) < broker[least]) return `${name} must not be below ${least} (${broker[least]})`
+    if (most && Number(value) > broker[most]) return `${name} must not be above ${most} (${broker[most]})`
+  }
+  return undefined
+}
+
 /** Checks a client metrics subscription (KIP-714). */
 export function checkClientMetricsConfigs(configs: ReadonlyMap<string, string>): ConfigCheck {
   const keys = known(allClientMetricsKeys)
@@ -96,7 +107,10 @@ export function checkClientMetricsConfigs(configs: ReadonlyMap<string, string>):
   return parsed.ok ? checked : wrong(parsed.error)
 }
 
-export function checkDynamicBrokerConfigs(configs: ReadonlyMap<string, string>): ConfigCheck {
+export function checkDynamicBrokerConfigs(
+  configs: ReadonlyMap<string, string>,
+  broker: BrokerConfigValues
+): ConfigCheck {
   const fixed = [...configs.keys()].filter((name) => {
     const key = brokerKey(name)
     return key !== undefined && key.dynamic !== true
@@ -107,7 +121,11 @@ export function checkDynamicBrokerConfigs(configs: ReadonlyMap<string, string>):
   }
   // Kafka returns INVALID_REQUEST for an invalid broker value, and INVALID_CONFIG for an invalid topic value.
   const checked = checkAll(configs, { get: brokerKey, nearest: nearestBrokerKey }, 'broker', malformed)
-  const problem = checked.ok ? cordonedDirsProblem(membersOf(checked.value.values.get(CORDONED) ?? '')) : undefined
+  if (!checked.ok) return checked
+  const { values } = checked.value
+  const exceeded = exceededLimit(values, limitedBrokerKeys, broker)
+  if (exceeded !== undefined) return malformed(exceeded)
+  const problem = cordonedDirsProblem(membersOf(values.get(CORDONED) ?? ''))
   return problem === undefined ? checked : malformed(`${CORDONED} ${problem}`)
 }
 

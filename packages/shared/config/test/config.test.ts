@@ -4,6 +4,7 @@ import {
   allBrokerKeys,
   brokerConfigSources,
   brokerKeys,
+  brokerValues,
   ConfigResourceType,
   formatConfigValue,
   listenerKeysIn,
@@ -237,10 +238,27 @@ describe('a topic config', () => {
 
 describe('a broker config', () => {
   test('can change without a restart only if it is marked as dynamic', () => {
-    const check = (name: string, value: string): unknown => checkDynamicBrokerConfigs(new Map([[name, value]]))
+    const check = (name: string, value: string): unknown =>
+      checkDynamicBrokerConfigs(new Map([[name, value]]), config().values)
     expect(check('log.retention.ms', '5')).toMatchObject({ ok: true })
     expect(check('node.id', '5')).toMatchObject({ error: { message: expect.stringContaining('config file') } })
     expect(check('log.retention.ms', 'x')).toMatchObject({ ok: false })
+  })
+
+  test.each([
+    [99, 100, false],
+    [100, 100, true],
+    [200, 200, true],
+    [201, 200, false]
+  ])('is rejected outside its limits, and clamped if it is already stored: %i', (value, effective, ok) => {
+    const name = 'group.streams.assignment.interval.ms'
+    const file = config({
+      'group.streams.min.assignment.interval.ms': '100',
+      'group.streams.max.assignment.interval.ms': '200'
+    })
+    expect(checkDynamicBrokerConfigs(new Map([[name, `${value}`]]), file.values).ok).toBe(ok)
+    const image = imageOf(ConfigResourceType.broker, { '': { [name]: `${value}` } })
+    expect(brokerValues(image, BrokerId(1), file)[name]).toBe(effective)
   })
 
   test('is dynamic whenever Apache Kafka treats it as dynamic', () => {

@@ -1,5 +1,6 @@
 import {
   isDefaultConfig,
+  isTierPluginKey,
   type BrokerConfig,
   brokerKey,
   parseBrokerConfig,
@@ -125,6 +126,7 @@ function effectWarnings(entries: ReadonlyMap<string, string>, locationOf: (key: 
   const ineffective: string[] = []
   for (const [name, text] of entries) {
     const key = brokerKey(name)
+    if (isTierPluginKey(name)) ineffective.push(name)
     if (key === undefined || isDefaultConfig(key, text)) continue
     if (key.unsupported !== undefined) warnings.push(`${locationOf(name)}: ${name} is ignored: ${key.unsupported}`)
     else if (key.ignored === true) ineffective.push(name)

@@ -307,6 +307,17 @@ controller.listener.names=CONTROLLER
     ])
   })
 
+  test("the keys of Kafka's tiered storage plugins are reported as having no effect, and not as unknown", () => {
+    const names = [
+      'remote.log.metadata.topic.min.isr',
+      'rlmm.config.remote.log.metadata.topic.min.isr',
+      'rsm.config.dir'
+    ]
+    expect(readNodeConfig('f', combined + names.map((name) => `${name}=1\n`).join('')).warnings).toEqual([
+      expect.stringContaining(`without effect: ${names.join(', ')} (`)
+    ])
+  })
+
   test('a key for an unsupported feature causes a warning unless the key has its default value', () => {
     const text = `${combined}transaction.two.phase.commit.enable=true\nssl.client.auth=none\nssl.keystore.location=\n`
     expect(readNodeConfig('f', text).warnings).toEqual([

@@ -62,3 +62,12 @@ export const allBrokerKeys: ReadonlyMap<string, ConfigKey> = new Map<string, Con
   ...Object.entries(ignoredKeys),
   ...Object.entries(unsupportedKeys)
 ])
+
+/** The dynamic broker configs that are limited by other broker configs. */
+export const limitedBrokerKeys = [
+  {
+    name: 'group.streams.assignment.interval.ms',
+    least: 'group.streams.min.assignment.interval.ms',
+    most: 'group.streams.max.assignment.interval.ms'
+  }
+] as const

@@ -61,7 +61,7 @@ const kinds: ReadonlyMap<number, ResourceKind> = new Map<number, ResourceKind>([
     {
       keyOf: brokerKey,
       problem: brokerProblem,
-      check: (_, configs) => checkDynamicBrokerConfigs(configs),
+      check: ({ config }, configs) => checkDynamicBrokerConfigs(configs, config.values),
       consequences: tierOfDefaults,
       resolve: ({ image, config }, { name }, configs) =>
         resolveBrokerEntry(name, { ...defaultSources(image, config), dynamic: configs })

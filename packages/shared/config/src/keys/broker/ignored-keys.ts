@@ -148,20 +148,23 @@ export const ignoredKeys: Readonly<Record<string, ConfigKey>> = Object.fromEntri
     ['log.cleaner.io.buffer.size', 'int', 524_288, { min: 0, dynamic: true }],
     ['log.cleaner.io.buffer.load.factor', 'double', 0.9, { dynamic: true }]
   ]),
-  ...group('Gregor has a built-in S3 client (gregor.tier.bucket) and finds segments by listing the bucket.', [
-    ['remote.log.metadata.custom.metadata.max.bytes', 'int', 128],
+  ...group(
+    'Gregor has a built-in S3 client (gregor.tier.bucket) and finds segments by listing the bucket. This also applies to the configs of the plugins: rsm.config.*, rlmm.config.* and remote.log.metadata.topic.*.',
     [
-      'remote.log.metadata.manager.class.name',
-      'string',
-      'org.apache.kafka.server.log.remote.metadata.storage.TopicBasedRemoteLogMetadataManager'
-    ],
-    ['remote.log.metadata.manager.class.path', 'string', undefined],
-    ['remote.log.metadata.manager.impl.prefix', 'string', 'rlmm.config.'],
-    ['remote.log.metadata.manager.listener.name', 'string', undefined],
-    ['remote.log.storage.manager.class.name', 'string', undefined],
-    ['remote.log.storage.manager.class.path', 'string', undefined],
-    ['remote.log.storage.manager.impl.prefix', 'string', 'rsm.config.']
-  ]),
+      ['remote.log.metadata.custom.metadata.max.bytes', 'int', 128],
+      [
+        'remote.log.metadata.manager.class.name',
+        'string',
+        'org.apache.kafka.server.log.remote.metadata.storage.TopicBasedRemoteLogMetadataManager'
+      ],
+      ['remote.log.metadata.manager.class.path', 'string', undefined],
+      ['remote.log.metadata.manager.impl.prefix', 'string', 'rlmm.config.'],
+      ['remote.log.metadata.manager.listener.name', 'string', undefined],
+      ['remote.log.storage.manager.class.name', 'string', undefined],
+      ['remote.log.storage.manager.class.path', 'string', undefined],
+      ['remote.log.storage.manager.impl.prefix', 'string', 'rsm.config.']
+    ]
+  ),
   ...group('bucket transfers do not use threads, and their concurrency is fixed.', [
     ['remote.log.manager.copier.thread.pool.size', 'int', 10, { min: 1, dynamic: true }],
     ['remote.log.manager.expiration.thread.pool.size', 'int', 10, { min: 1, dynamic: true }],
@@ -184,6 +187,10 @@ export const ignoredKeys: Readonly<Record<string, ConfigKey>> = Object.fromEntri
     ['log.dir.failure.timeout.ms', 'long', 30_000]
   ])
 ])
+
+/** Whether a name is a config of one of Kafka's tiered storage plugins, which define their own keys (KIP-405). */
+export const isTierPluginKey = (name: string): boolean =>
+  ['rsm.config.', 'rlmm.config.', 'remote.log.metadata.topic.'].some((prefix) => name.startsWith(prefix))
 
 function group(reason: string, rows: readonly KeyRow[], scope?: ConfigKey['scope']): [string, ConfigKey][] {
   const doc = `Accepted for compatibility, without effect: ${reason}`

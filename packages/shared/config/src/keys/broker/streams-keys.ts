@@ -33,7 +33,7 @@ export const streamsKeys = configKeys({
     defaultValue: 1000,
     min: 0,
     dynamic: true,
-    doc: 'The minimum time between two target assignments of a streams group.'
+    doc: 'The minimum time between two target assignments of a streams group. A dynamic value must be between group.streams.min.assignment.interval.ms and group.streams.max.assignment.interval.ms.'
   }),
   'group.streams.min.assignment.interval.ms': limit('lower', 'assignment.interval.ms', 0, 0),
   'group.streams.max.assignment.interval.ms': limit('upper', 'assignment.interval.ms', 15_000, 0),
