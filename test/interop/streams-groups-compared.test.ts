@@ -3,8 +3,14 @@
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import kafkajs from 'kafkajs'
+import { ErrorCode, errorInfo } from '@gregor/protocol'
 import { ApiVersionsApi } from '@gregor/protocol/messages/api-versions'
 import { ConsumerGroupHeartbeatApi } from '@gregor/protocol/messages/consumer-group-heartbeat'
+import { CreateAclsApi } from '@gregor/protocol/messages/create-acls'
+import { DeleteAclsApi } from '@gregor/protocol/messages/delete-acls'
+import { DeleteRecordsApi } from '@gregor/protocol/messages/delete-records'
+import { FindCoordinatorApi } from '@gregor/protocol/messages/find-coordinator'
+import { IncrementalAlterConfigsApi } from '@gregor/protocol/messages/incremental-alter-configs'
 import type { Subtopology } from '@gregor/protocol/messages/streams-group-heartbeat'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { compileJava } from '../support/java.ts'
@@ -14,7 +20,7 @@ import { fetchOffsets, kafkaClient, withAdmin } from '../support/kafka.ts'
 import { commitsAfterRebalance } from '../support/member-commits.ts'
 import { freePorts } from '../support/ports.ts'
 import { startProgram } from '../support/program.ts'
-import { rawClient } from '../support/raw-client.ts'
+import { type RawClient, rawClient } from '../support/raw-client.ts'
 import { runOk } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
 import { isLongRun, quickStreamsSettings, StreamsApplication } from '../support/streams-application.ts'
@@ -37,6 +43,10 @@ beforeAll(async () => {
     'allow.everyone.if.no.acl.found': 'true',
     'auto.create.topics.enable': 'false',
     'group.initial.rebalance.delay.ms': '0',
+    'group.consumer.assignment.interval.ms': '0',
+    'group.consumer.regex.refresh.interval.ms': '10000',
+    'group.consumer.min.session.timeout.ms': '1000',
+    'group.share.min.session.timeout.ms': '1000',
     'offsets.topic.num.partitions': '2',
     'transaction.state.log.num.partitions': '2'
   }
@@ -251,6 +261,144 @@ describe('raw heartbeats and describes get the same responses as on Kafka', () =
       await group.describe()
       await group.beat(second, { memberEpoch: -1 })
     }))
+})
+
+describe('other raw requests get the same responses as on Kafka', () => {
+  const [BROKER, GROUP] = [4, 32]
+
+  async function expectSame<Result>(
+    id: string,
+    script: (client: RawClient, application: StreamsApplication) => Promise<Result>
+  ): Promise<Result> {
+    const { onKafka, onGregor } = await onBoth(id, async (application) => {
+      const client = await rawClient(Number(application.bootstrap.split(':')[1]))
+      return script(client, application).finally(() => client.close())
+    })
+    expect(onGregor).toEqual(onKafka)
+    return onKafka
+  }
+
+  /** Validates each set of configs without applying it, and returns the error codes. */
+  const validate = (resourceType: number, resourceName: string, cases: readonly Record<string, number>[]) =>
+    expectSame('configs', async (client) => {
+      const codes: number[] = []
+      for (const values of cases) {
+        const configs = Object.entries(values).map(([name, value]) => ({ name, configOperation: 0, value: `${value}` }))
+        const request = { resources: [{ resourceType, resourceName, configs }], validateOnly: true }
+        codes.push((await client.request(IncrementalAlterConfigsApi, 1, request)).responses[0]!.errorCode)
+      }
+      return codes
+    })
+
+  /** Joins a consumer group. Returns a function that sends a heartbeat and resolves with the assigned partitions. */
+  async function joinConsumer(client: RawClient, groupId: string, memberId: string, subscription: object) {
+    let memberEpoch = 0
+    let topicPartitions: readonly { readonly topicId: string; readonly partitions: readonly number[] }[] = []
+    const send = async (fields: object) => {
+      const request = { groupId, memberId, memberEpoch, topicPartitions, ...fields }
+      const response = await client.request(ConsumerGroupHeartbeatApi, 1, request)
+      if (response.errorCode !== ErrorCode.NONE) return undefined
+      memberEpoch = response.memberEpoch
+      topicPartitions = response.assignment?.topicPartitions ?? topicPartitions
+      return { count: topicPartitions.flatMap(({ partitions }) => partitions).length }
+    }
+    await client.request(FindCoordinatorApi, 3, { key: groupId, keyType: 0 })
+    await until('the member has joined', () => send({ rebalanceTimeoutMs: 300_000, ...subscription }), WAIT_MS)
+    return send
+  }
+
+  test.each(['consumer', 'share', 'streams'])(
+    'the heartbeat interval and session timeout of a %s group',
+    async (kind) => {
+      const [interval, timeout] = [`${kind}.heartbeat.interval.ms`, `${kind}.session.timeout.ms`]
+      const pairs = [5999, 6000, 6001].map((intervalMs) => ({ [interval]: intervalMs, [timeout]: 6000 }))
+      const codes = await validate(GROUP, 'timing', [...pairs, { [timeout]: 5000 }, { [timeout]: 5001 }])
+      expect(codes.slice(0, 3)).toEqual([ErrorCode.NONE, ErrorCode.INVALID_CONFIG, ErrorCode.INVALID_CONFIG])
+    }
+  )
+
+  test('the limit of the assignment interval of streams groups', async () => {
+    const around = (name: string) => [15_000, 15_001].map((value) => ({ [name]: value }))
+    const ofGroup = await validate(GROUP, 'timing', around('streams.assignment.interval.ms'))
+    const ofBrokers = await validate(BROKER, '', around('group.streams.assignment.interval.ms'))
+    expect([ofGroup, ofBrokers]).toEqual([
+      [ErrorCode.NONE, ErrorCode.INVALID_CONFIG],
+      [ErrorCode.NONE, ErrorCode.INVALID_REQUEST]
+    ])
+  })
+
+  test('DeleteRecords with each cleanup.policy', async () => {
+    const codes = await expectSame('policy', async (client, { bootstrap }) => {
+      const topics = ['', 'delete', 'compact', 'compact,delete'].map((value, index) => ({
+        topic: `policy.${index}`,
+        numPartitions: 1,
+        configEntries: [{ name: 'cleanup.policy', value }]
+      }))
+      await withAdmin(kafkaClient(bootstrap), (admin) => admin.createTopics({ topics, waitForLeaders: false }))
+      const results: number[] = []
+      for (const { topic: name } of topics) {
+        const request = { topics: [{ name, partitions: [{ partitionIndex: 0, offset: 0 }] }], timeoutMs: WAIT_MS }
+        const { errorCode } = await until(
+          `${name} is served`,
+          async () => {
+            const result = (await client.request(DeleteRecordsApi, 2, request)).topics[0]!.partitions[0]!
+            return result.errorCode !== ErrorCode.NONE && errorInfo(result.errorCode).retriable ? undefined : result
+          },
+          WAIT_MS
+        )
+        results.push(errorCode)
+      }
+      return results
+    })
+    expect(codes).toEqual([ErrorCode.NONE, ErrorCode.NONE, ErrorCode.POLICY_VIOLATION, ErrorCode.NONE])
+  })
+
+  test('a consumer that drops a topic while it is revoking partitions', async () => {
+    const counts = await expectSame('drop', async (client, application) => {
+      await application.create({ kept: 2, dropped: 1 })
+      const a = await joinConsumer(client, 'drop', 'a', { subscribedTopicNames: ['drop.kept', 'drop.dropped'] })
+      await until('a has all partitions', async () => (await a({}))?.count === 3, WAIT_MS)
+      await joinConsumer(client, 'drop', 'b', { subscribedTopicNames: ['drop.kept'] })
+      await until('a has to revoke a partition', async () => (await a({}))?.count === 2, WAIT_MS)
+      return a({ subscribedTopicNames: ['drop.kept'], topicPartitions: null })
+    })
+    expect(counts).toEqual({ count: 1 })
+  })
+
+  // Kafka notices a changed ACL only at its next refresh of the expression, which takes at least ten seconds.
+  longTest('a regular expression loses a topic that is denied, and gets it back when it is allowed', async () => {
+    const counts = await expectSame('regex', async (client, application) => {
+      await application.create({ open: 1, secret: 2 })
+      const beat = await joinConsumer(client, 'regex', 'a', { subscribedTopicRegex: 'regex\\..*' })
+      const seen = [0]
+      const nextChange = async () => {
+        const { count } = await until(
+          'the assignment changes',
+          async () => {
+            const assigned = await beat({})
+            return assigned?.count === seen.at(-1) ? undefined : assigned
+          },
+          WAIT_MS
+        )
+        seen.push(count)
+      }
+      const [TOPIC, LITERAL, DESCRIBE, DENY] = [2, 3, 8, 2]
+      const rule = { operation: DESCRIBE, permissionType: DENY }
+      const acl = { resourceType: TOPIC, resourceName: 'regex.secret', resourcePatternType: LITERAL }
+      await nextChange()
+      await client.request(CreateAclsApi, 3, {
+        creations: [{ ...acl, ...rule, principal: 'User:ANONYMOUS', host: '*' }]
+      })
+      await nextChange()
+      const filter = { resourceTypeFilter: TOPIC, resourceNameFilter: acl.resourceName, patternTypeFilter: LITERAL }
+      await client.request(DeleteAclsApi, 3, {
+        filters: [{ ...filter, ...rule, principalFilter: null, hostFilter: null }]
+      })
+      await nextChange()
+      return seen
+    })
+    expect(counts).toEqual([0, 3, 1, 3])
+  })
 })
 
 describe('an application fails with the same exception as on Kafka', () => {

@@ -1,4 +1,5 @@
 import { BrokerId, PartitionIndex, TopicId } from '@gregor/base'
+import { defaultBrokerConfig } from '@gregor/config'
 import {
   aclVersion,
   allQuotas,
@@ -219,6 +220,33 @@ describe('configs', () => {
     for (const [type, name, key, value] of set)
       expect(image.configOverrides(type, name)).toEqual(new Map([[key, value]]))
     expect(notes).toBe('')
+  })
+
+  describe.each(['consumer', 'share', 'streams'])('for the heartbeats and sessions of a %s group', (kind) => {
+    const [interval, timeout] = [`${kind}.heartbeat.interval.ms`, `${kind}.session.timeout.ms`]
+    const values = {
+      ...defaultBrokerConfig,
+      [`group.${kind}.min.heartbeat.interval.ms`]: 1,
+      [`group.${kind}.min.session.timeout.ms`]: 1
+    }
+    const configs = (intervalMs: string, timeoutMs: string) => [
+      kafka.config(GROUP, 'g', interval, intervalMs),
+      kafka.config(GROUP, 'g', timeout, timeoutMs)
+    ]
+
+    test("are migrated as a pair, even if the session is shorter than the broker's heartbeat interval", async () => {
+      await host.kafka(configs('500', '2000'))
+      await host.migrate({ values })
+      expect(Object.fromEntries((await host.imported()).configOverrides(GROUP, 'g'))).toEqual({
+        [interval]: '500',
+        [timeout]: '2000'
+      })
+    })
+
+    test('block the migration if the interval is not below the timeout', async () => {
+      await host.kafka(configs('2000', '2000'))
+      expect(await host.refusal({ values })).toContain(`${interval} (2000) must be below ${timeout} (2000)`)
+    })
   })
 
   test("refer to Gregor's log directories instead of Kafka's", async () => {

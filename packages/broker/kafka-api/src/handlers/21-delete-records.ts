@@ -25,7 +25,7 @@ const NO_WATERMARK = -1
  * - The response is sent once all live replicas have deleted the records. It contains the low watermark, which is the
  *   lowest start offset of their logs. If the timeout expires first, the response is REQUEST_TIMED_OUT, but the records
  *   are still deleted.
- * - Returns POLICY_VIOLATION for topics whose cleanup.policy does not include `delete`, and INVALID_TOPIC_EXCEPTION for
+ * - Returns POLICY_VIOLATION for topics whose cleanup.policy is only `compact`, and INVALID_TOPIC_EXCEPTION for
  *   internal topics.
  * - Only super users can delete records from a topic that has gregor.protected set.
  *
