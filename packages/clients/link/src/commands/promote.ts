@@ -55,6 +55,9 @@ type Result = LinkResults['promote']
 const DEFAULT_WAIT_MS = 30_000
 /** How long a step may take while forwarded writes are held. Producers time out after 30 seconds by default. */
 const HOLD_STEP_MS = 5000
+const RELEASE_MS = 2000
+/** These problems can go away without the operator's help. */
+const SLOW_CODES = new Set(['not-caught-up', 'no-leader'])
 
 export async function promote(context: CommandContext, command: Command): Promise<Result> {
   const link = requireLink(context, command.name)
@@ -70,15 +73,17 @@ export async function promote(context: CommandContext, command: Command): Promis
     const topics = namesOf(promotion.mirrors)
     const toFence = command.fence === true ? await atSource(link, checkFence(source, topics)) : []
     try {
-      await catchUp(promotion, deadlineMs)
-      if (link.forwardsWrites) {
-        await prepareHold(promotion, deadlineMs, command.fence === true)
-        // Most of the state is copied now, so that little is left while writes are held.
-        if (command.fence !== true) await copyState(promotion, deadlineMs)
-      }
-      const reports = await (command.dryRun === true
-        ? rehearse(promotion, command, deadlineMs, warnings)
-        : cutOver(promotion, command, deadlineMs, toFence))
+      const reports = await repeatWhileSlow(promotion, deadlineMs, async () => {
+        await catchUp(promotion, deadlineMs)
+        if (link.forwardsWrites) {
+          await prepareHold(promotion, deadlineMs, command.fence === true)
+          // Most of the state is copied now, so that little is left while writes are held.
+          if (command.fence !== true) await copyState(promotion, deadlineMs)
+        }
+        return command.dryRun === true
+          ? rehearse(promotion, command, deadlineMs, warnings)
+          : cutOver(promotion, command, deadlineMs, toFence)
+      })
       warnings.push(...missingUsers(context, link.name))
       const partitions = endsOf(context, promotion.mirrors, reports)
       return { ...changeResult(command, topics, warnings), partitions, fenced: command.fence === true }
@@ -89,6 +94,23 @@ export async function promote(context: CommandContext, command: Command): Promis
       throw new RefusedError(cause.refusal, ...cause.problems, ...fenceRemains(left))
     }
   })
+}
+
+/**
+ * An attempt holds forwarded writes only briefly, so a stall of either cluster can end it long before the deadline.
+ * The attempt is then repeated, after a pause in which the producers can send the writes that have piled up.
+ */
+async function repeatWhileSlow({ context, link }: Promotion, deadlineMs: number, attempt: () => Promise<Reports>) {
+  for (; ; await wait(context, RELEASE_MS)) {
+    try {
+      return await attempt()
+    } catch (error) {
+      const isSlow = error instanceof RefusedError && error.problems.every(({ code }) => SLOW_CODES.has(code))
+      const isRolledBack = inState(namedMirrors(context, link.name), 'promoting', 'closing').length === 0
+      const hasTime = context.clock.monotonicMs() + RELEASE_MS < deadlineMs
+      if (!(link.forwardsWrites && isSlow && isRolledBack && hasTime)) throw error
+    }
+  }
 }
 
 function refuseIdle({ name, state }: Link, mirrors: Promotion['mirrors']): void {

@@ -78,6 +78,34 @@ test.each([
   expect(changesMs.at(-1)! - changesMs[0]!).toBeLessThanOrEqual(1000)
 })
 
+test.each<[string, (report: PartitionReport) => PartitionReport | undefined]>([
+  ['a forwarded write gets no response', (report) => ({ ...report, forwardsInFlight: 1 })],
+  ['the last records are not copied', (report) => ({ ...report, committedOffset: 4 })],
+  ['a leader does not respond', () => undefined]
+])('releases held writes and tries again until the deadline if %s', async (_, stalled) => {
+  for (const [stallMs, states] of [
+    [12_000, ['promoted', 'promoted']],
+    [60_000, unchanged]
+  ] as const) {
+    const world = new CommandWorld({ forwardsWrites: true })
+    const startMs = world.time.nowMs
+    world.report = (report) =>
+      report.state === 'promoting' && world.time.nowMs - startMs < stallMs ? stalled(report) : report
+    const holdsMs: number[] = []
+    let changedMs = startMs
+    world.afterChange = () => {
+      if (world.states.includes('copying')) holdsMs.push(world.time.nowMs - changedMs)
+      changedMs = world.time.nowMs
+      return 'respond'
+    }
+    await world.run({ kind: 'promote' })
+    expect(world.states).toEqual(states)
+    expect(holdsMs.length).toBeGreaterThan(0)
+    expect(Math.max(...holdsMs)).toBeLessThan(6000)
+    expect(world.time.nowMs - startMs).toBeLessThan(37_000)
+  }
+})
+
 test.each<object>([{ hasAuthorizer: false }, { allowedTopics: 'orders' }])(
   'refuses to fence a source with %j',
   async (source) => {
