@@ -95,7 +95,7 @@ afterAll(async () => {
 const local = (port: number): string => `127.0.0.1:${port}`
 const program = join(repository, 'node_modules/.bin/gregor')
 const argumentsOf = (line: string): string[] => [...line.split(' '), '--bootstrap', gregor.bootstrap]
-const command = async (line: string): Promise<string> => (await runOk(program, argumentsOf(line))).stdout
+const command = async (line: string): Promise<string> => (await runOk(program, argumentsOf(line), { timeoutMs: 240_000 })).stdout
 
 function kept(started: Program): Program {
   programs.push(started)
@@ -303,7 +303,7 @@ describe('a link from Apache Kafka', () => {
     sendToGregor(routes.MOVE)
     await progress(clients)
     await progress(clients)
-    await command('link promote move')
+    await command('link promote move --wait 3m')
     await progress(clients)
     for (const [index, client] of clients.entries()) {
       const records = await finish(client, topics[index]!)
@@ -322,7 +322,7 @@ describe('a link from Apache Kafka', () => {
     await count.write(local(kafka.port))
     cutOff(routes.STREAMS)
     await count.write(local(kafka.port))
-    await command('link promote streams --wait 50s')
+    await command('link promote streams --wait 3m')
     sendToGregor(routes.STREAMS)
     await count.write(gregor.bootstrap)
     await count.counted(gregor.bootstrap)

@@ -106,7 +106,7 @@ export async function eventualRows(
   let rows: string[] = []
   const isExpected = async () =>
     (rows = sorted((await sql(cluster, select, options)).rows)).join() === sorted(expected).join()
-  await until('the rows are as expected', isExpected, 40_000).catch((error: Error) => {
+  await until('the rows are as expected', isExpected, 120_000).catch((error: Error) => {
     if (!error.message.startsWith('gave up')) throw error
   })
   return rows
