@@ -104,7 +104,10 @@ const jest = [
   '--experimental-vm-modules',
   // Loading the modules of each test file allocates a lot of memory, and the workers already use all cores.
   '--max-semi-space-size=64',
+  '--initial-old-space-size=600',
   '--single-threaded-gc',
+  // V8's own cache never matches the modules of another test file, but it keeps them in memory.
+  '--no-compilation-cache',
   '--disable-warning=ExperimentalWarning',
   'node_modules/jest/bin/jest.js',
   '--config',

@@ -2,6 +2,9 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { setImmediate as turn } from 'node:timers/promises'
 import vm from 'node:vm'
 import { TestEnvironment } from 'jest-environment-node'
+import { reuseCompiledModules } from './compiled-modules.mjs'
+
+reuseCompiledModules()
 
 /** An upper bound on the number of event-loop iterations that a shutdown needs. */
 const turnsMax = 1000
