@@ -95,7 +95,8 @@ afterAll(async () => {
 const local = (port: number): string => `127.0.0.1:${port}`
 const program = join(repository, 'node_modules/.bin/gregor')
 const argumentsOf = (line: string): string[] => [...line.split(' '), '--bootstrap', gregor.bootstrap]
-const command = async (line: string): Promise<string> => (await runOk(program, argumentsOf(line), { timeoutMs: 240_000 })).stdout
+const command = async (line: string): Promise<string> =>
+  (await runOk(program, argumentsOf(line), { timeoutMs: 240_000 })).stdout
 
 function kept(started: Program): Program {
   programs.push(started)

@@ -52,12 +52,18 @@ export async function compileJava(): Promise<void> {
   })
 }
 
-// These options favor low memory use and fast startup, because the programs are mostly idle and several of them run
-// alongside the brokers.
+/** These options reduce the work of class loading, JIT and GC, because most programs are short-lived. */
+export const jvmOptions = [
+  '-XX:TieredStopAtLevel=1',
+  '-XX:+UseSerialGC',
+  '-XX:+UnlockDiagnosticVMOptions',
+  '-XX:-BytecodeVerificationRemote'
+]
+
+// The programs are mostly idle, and several of them run alongside the brokers.
 const options = [
   '-Xmx256m',
-  '-XX:+UseSerialGC',
-  '-XX:TieredStopAtLevel=1',
+  ...jvmOptions,
   '-Dorg.slf4j.simpleLogger.defaultLogLevel=error',
   // Kafka 4.4 includes log4j. Turn it off so that its messages do not mix with the program's output.
   '-Dlog4j2.level=off'

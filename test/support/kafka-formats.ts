@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url'
 import type { Random } from '@gregor/base'
-import { kafka44Directory, type KafkaVersion } from './java.ts'
-import { jvmOptions, kafkaScript } from './kafka-tools.ts'
+import { jvmOptions, kafka44Directory, type KafkaVersion } from './java.ts'
+import { kafkaScript } from './kafka-tools.ts'
 import { type Program, startProgram } from './program.ts'
 import { until } from './until.ts'
 

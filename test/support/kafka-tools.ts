@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url'
 import { afterAll } from '@jest/globals'
-import { kafka44Directory, type KafkaVersion } from './java.ts'
+import { jvmOptions, kafka44Directory, type KafkaVersion } from './java.ts'
 import { type Program, startProgram } from './program.ts'
 import type { RunResult } from './run.ts'
 import { until } from './until.ts'
@@ -12,8 +12,6 @@ import { until } from './until.ts'
 export const kafkaScript =
   process.env['GREGOR_KAFKA_SH'] ?? fileURLToPath(new URL('../../../shared/kafka/kafka.sh', import.meta.url))
 const tools = fileURLToPath(new URL('../interop/java/Tools.java', import.meta.url))
-// These options reduce JIT and GC work, because most programs are short-lived.
-export const jvmOptions = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC']
 
 /** The tools in a test file share one JVM per Kafka version. Each JVM starts on first use. */
 const jvms: Partial<Record<KafkaVersion, { readonly running: Program; asked: number }>> = {}
