@@ -61,7 +61,10 @@ function commentedHeader(
     .map((row) => ({ ...row, cells: cellsOf(row, separator) ?? [], isSplit: true }))
     .filter((row) => !row.cells.some(isValue) && mostFit(row, table))
   if (header === undefined || rival !== undefined) return undefined
-  if (hasFieldNames(header, isField) || first.cells.some(isValue)) return header
+  // A padded row of export details also has values, but in fewer cells.
+  const isAboveData = first.cells.some(isValue) && filledCount(first.cells) === filledCount(header.cells)
+  if (hasFieldNames(header, isField) || isAboveData) return header
+  if (header.text === `# ${first.text}` || first.cells.some(isValue)) return undefined
   if (table.some((row, at) => isAboveValues(row, others.slice(at)))) return undefined
   throw new CsvProblem(
     `the header could be line ${header.line}, which begins like a comment, or line ${first.line}; choose one with <headerLine>`
@@ -80,11 +83,11 @@ export function headerByShape(filled: readonly SampleRow[]): Row {
 
 /**
  * A title with several cells does not line up with the table below it. Neither does a header that lacks a name, so the
- * next row must also be recognizable as a header. Otherwise the first row of data could be lost.
+ * next row must also look like a header and follow an empty row. Otherwise the first row of data could be lost.
  */
 function isTitleAbove(title: Row, header: SampleRow, below: readonly SampleRow[]): boolean {
   if (title.cells[0] === '' || fits(title, header) || mostFit(title, below) || !mostFit(header, below)) return false
-  return isAboveValues(header, below) || (isSetOff(header, below) && !header.cells.some(isValue))
+  return isSetOff(header, below) && !header.cells.some(isValue)
 }
 
 /** In a file that has an empty row after every row, an empty row separates nothing. */

@@ -47,11 +47,12 @@ describe('CSV without a schema', () => {
     ['a title', `Orders\n${clean}`],
     ['a padded title', `Orders,,\n,,\n${clean}`],
     ['a title with another separator', `Orders, all of them\n${separated(';')}`],
-    ['a title with two cells', `Orders,May\n${clean}`],
-    ['a padded title with two cells', `Orders,2026-05,\n${clean}`],
+    ['a title with two cells', `Orders,May\n\n${clean}`],
+    ['a padded title with two cells', `Orders,2026-05,\n,,\n${clean}`],
     ['a title that is wider than the table', `Orders, May, north, all\n\n${clean}`],
     ['titles of several widths', `Orders,May\nAll shops\n,,\n${clean}`],
     ['a comment that has the shape of the header', `# a,b,c\n${clean}`],
+    ['a comment above padded export details', `# Shop,May,north\nExported,2026-01-02,\n,,\n${clean}`],
     ['export details', `Exported,2026-01-02\nBy,Ann\n\n${clean}`],
     ['comments', `# one, two, three\n# four\n${clean}`],
     ['empty rows', `\n${clean.replace('2,Ben', ',,\n  \n2,Ben')},,\n\n`],
@@ -84,6 +85,9 @@ describe('CSV without a schema', () => {
     ['a,b\nx,y,z\nu,v,w\n', /^line 2 has 3 cells, but the header in line 1 has 2/],
     ['a,b\n1,y,z\n2,v,w\n', /^line 2 has 3 cells, but the header in line 1 has 2/],
     ['a,b\nx,y,z\nu,3\n', /^line 2 looks like units or a second header/],
+    ['sku,name,\nA1,Bolt,tbd\nA2,Nut,7\nA3,Pin,8\n', /^line 2 looks like units or a second header/],
+    ['name,city\nAnn,Graz,n/a\nBen,Linz,7\nCy,Wien,8\n', /^line 2 looks like units or a second header/],
+    ['name,email,notes\nAnn,none\nBen,b@c.at\nCy,c@c.at\n', /^line 2 has 2 cells, but the header in line 1 has 3/],
     ['a,b;c\nx,y;z\n', /"," or by ";"/],
     ['a,b\n,kg\nx,1\ny,2\n', /^line 2 looks like units/],
     ['a,b\nx,1\nTotal,1\n\n', /^line 3 looks like a row of totals/],
@@ -99,6 +103,7 @@ describe('CSV without a schema', () => {
     ['# Source: shop\n# x;y\n1,5;2\n', '{"# x":"1,5","y":"2"}'],
     ['# one, two\nname,age\nAnn,7\n', '{"name":"Ann","age":"7"}'],
     ['People,May,north\n\nname,city\nAnn,Graz\n', '{"name":"Ann","city":"Graz"}'],
+    ['# a,b,c\na,b,c\nx,y,z\n', '{"a":"x","b":"y","c":"z"}'],
     ['name,city\n\nAnn,Graz\n', '{"name":"Ann","city":"Graz"}']
   ])('finds the header of %j', async (input, value) => {
     expect(await valuesOf(input)).toEqual([value])
