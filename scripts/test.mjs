@@ -42,7 +42,7 @@ const suites = {
   /** Randomized tests and power-cut tests, at full length. */
   search: { config: { testMatch: searches() } },
   /** Tests links between two clusters of real processes. */
-  links: { config: { testTimeout: 120_000 } },
+  links: { config: { testTimeout: 360_000 } },
   /** Tests SQL and the job runner on clusters of real processes. */
   sql: { config: { testTimeout: 120_000 } },
   /** Tests the connectors against real databases, file servers and Kafka Connect. */

@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals'
 import type { Page } from 'playwright-core'
 import * as permissions from '../../packages/broker/kafka-api/src/access/permissions.ts'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
@@ -12,6 +12,8 @@ import { until } from '../support/until.ts'
 import { consoleUrl, goTo, logIn, useBrowser } from './support/browser.ts'
 import { checkPage } from './support/check-page.ts'
 import { button, cellsOf, field, sees } from './support/find.ts'
+
+jest.setTimeout(300_000)
 
 const browser = useBrowser()
 const users = [{ name: 'viewer', permissions: [permissions.cluster.describe] }]

@@ -9,10 +9,11 @@ import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals
 import kafkajs, { type Message } from 'kafkajs'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { type Gateway, startGateway } from '../support/gateway.ts'
+import { http, urlOf } from '../support/http.ts'
 import { startJava } from '../support/java.ts'
 import { type KafkaBroker, startKafkaBroker } from '../support/kafka-broker.ts'
 import { runKafkaTool } from '../support/kafka-tools.ts'
-import { fetchOffsets, kafkaClient, sendByPartition, withAdmin } from '../support/kafka.ts'
+import { ADMIN_TIMEOUT_MS, fetchOffsets, kafkaClient, sendByPartition, withAdmin } from '../support/kafka.ts'
 import { buildLeftRunning, libraries, linesOf, recordsIn, rereadAfterCommit } from '../support/left-running.ts'
 import { freePorts } from '../support/ports.ts'
 import type { Program } from '../support/program.ts'
@@ -104,20 +105,22 @@ function kept(started: Program): Program {
 }
 
 const readFromKafka = (topic: string) =>
-  readAll({ brokers: [{ id: 1, kafkaPort: kafka.port }] }, topic, { partitions: 2 })
+  readAll({ brokers: [{ id: 1, kafkaPort: kafka.port }] }, topic, { partitions: 2, timeoutMs: WAIT_MS })
 
 async function createAtKafka(names: readonly string[], configs: Readonly<Record<string, string>> = {}): Promise<void> {
   const configEntries = Object.entries(configs).map(([name, value]) => ({ name, value }))
   const topics = names.map((topic) => ({ topic, numPartitions: 2, configEntries }))
-  await withAdmin(kafkaClient(local(kafka.port)), (admin) => admin.createTopics({ topics, waitForLeaders: false }))
+  await withAdmin(kafkaClient(local(kafka.port)), (admin) =>
+    admin.createTopics({ topics, waitForLeaders: false, timeout: ADMIN_TIMEOUT_MS })
+  )
   // Reading waits until the partitions are served.
   await Promise.all(names.map(readFromKafka))
 }
 
 async function statusOf(link: string) {
-  const response = await fetch(`http://${local(gregor.layout.brokers[0]!.adminPort)}/admin/v1/links?name=${link}`)
+  const { json } = await http(`${urlOf(gregor)}/admin/v1/links?name=${link}`)
   type Status = { healthy: boolean; recoveryPointSeconds: number | null; problems: { code: string }[] }
-  return ((await response.json()) as { links: [Status] }).links[0]
+  return (json as { links: [Status] }).links[0]
 }
 
 async function isCaughtUp(link: string): Promise<boolean> {
@@ -164,7 +167,7 @@ const offsetsAt = (bootstrap: string, groups: readonly string[]): Promise<string
 async function finish(client: Program, topic: string): Promise<string[]> {
   client.tell('stop')
   await watch(`${topic} is written`, [client], () => client.lines.includes('stopped'))
-  const records = (await readAll(gregor.layout, topic, { partitions: 2 })).map(
+  const records = (await readAll(gregor.layout, topic, { partitions: 2, timeoutMs: WAIT_MS })).map(
     ({ partition, offset, value }) => `${partition} ${offset} ${value}`
   )
   const ends = ['0 ', '1 '].map((partition) => records.findLast((record) => record.startsWith(partition)))

@@ -1,7 +1,7 @@
 // Runs the same applications and tools against Apache Kafka 4.4 and Gregor, and compares the results. The last tests
 // move applications from Kafka to Gregor.
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals'
 import kafkajs from 'kafkajs'
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import { ApiVersionsApi } from '@gregor/protocol/messages/api-versions'
@@ -16,18 +16,25 @@ import { startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { compileJava } from '../support/java.ts'
 import { type KafkaBroker, startKafkaBroker } from '../support/kafka-broker.ts'
 import { tryKafkaTool } from '../support/kafka-tools.ts'
-import { fetchOffsets, kafkaClient, withAdmin } from '../support/kafka.ts'
+import { ADMIN_TIMEOUT_MS, fetchOffsets, kafkaClient, withAdmin } from '../support/kafka.ts'
 import { commitsAfterRebalance } from '../support/member-commits.ts'
 import { freePorts } from '../support/ports.ts'
 import { startProgram } from '../support/program.ts'
 import { type RawClient, rawClient } from '../support/raw-client.ts'
 import { runOk } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
-import { isLongRun, quickStreamsSettings, StreamsApplication } from '../support/streams-application.ts'
+import {
+  isLongRun,
+  patientTransactions,
+  quickStreamsSettings,
+  StreamsApplication
+} from '../support/streams-application.ts'
 import { StreamsHost, type StreamsInstance, WAIT_MS } from '../support/streams-host.ts'
 import { StreamsTranscript } from '../support/streams-requests.ts'
 import { type HeartbeatFields, internalTopic, topologyOf } from '../support/streams.ts'
 import { until } from '../support/until.ts'
+
+jest.setTimeout(480_000)
 
 const longTest = isLongRun ? test : test.skip
 let kafka: KafkaBroker
@@ -56,7 +63,7 @@ beforeAll(async () => {
     startKafkaBroker({ ...settings, 'admin.port': String(adminPort) }, [], '4.4').then((started) => (kafka = started)),
     startTestCluster({ brokers: 1, settings }).then((started) => (gregor = started))
   ])
-}, 240_000)
+})
 afterAll(() => Promise.all([host?.dispose(), kafka?.dispose(), gregor?.dispose()]))
 
 /** Runs `scenario` against both systems at the same time. */
@@ -162,7 +169,9 @@ describe('raw heartbeats and describes get the same responses as on Kafka', () =
         subscribedTopicNames: [two],
         topicPartitions: []
       }
-      await client.request(ConsumerGroupHeartbeatApi, 1, join).finally(() => client.close())
+      const hasJoined = async () =>
+        (await client.request(ConsumerGroupHeartbeatApi, 1, join)).errorCode === ErrorCode.NONE
+      await until('the consumer has joined', hasJoined, WAIT_MS).finally(() => client.close())
     })
   )
 
@@ -334,7 +343,9 @@ describe('other raw requests get the same responses as on Kafka', () => {
         numPartitions: 1,
         configEntries: [{ name: 'cleanup.policy', value }]
       }))
-      await withAdmin(kafkaClient(bootstrap), (admin) => admin.createTopics({ topics, waitForLeaders: false }))
+      await withAdmin(kafkaClient(bootstrap), (admin) =>
+        admin.createTopics({ topics, waitForLeaders: false, timeout: ADMIN_TIMEOUT_MS })
+      )
       const results: number[] = []
       for (const { topic: name } of topics) {
         const request = { topics: [{ name, partitions: [{ partitionIndex: 0, offset: 0 }] }], timeoutMs: WAIT_MS }
@@ -416,7 +427,7 @@ describe('an application fails with the same exception as on Kafka', () => {
       async (application) => {
         const topics = [{ topic: 'resized-counts-changelog', numPartitions: 1 }]
         await withAdmin(kafkaClient(application.bootstrap), (admin) =>
-          admin.createTopics({ topics, waitForLeaders: false })
+          admin.createTopics({ topics, waitForLeaders: false, timeout: ADMIN_TIMEOUT_MS })
         )
         return (await application.create()).start(host, 'a')
       },
@@ -501,10 +512,18 @@ describe('kafka-streams-groups', () => {
   async function expectSameOutput(line: string, expected: RegExp): Promise<void> {
     const { onKafka, onGregor } = await onBoth('tool', async (application) => {
       const output = normalized(await streamsGroups(application, line))
-      return { line, output, topics: await internalTopicsOf(application) }
+      return { line, output }
     })
     expect(onGregor).toEqual(onKafka)
     expect(onGregor.output.join('\n')).toMatch(expected)
+    // Kafka's broker may still list a topic after the controller has confirmed its deletion.
+    let topics = { onKafka: [] as string[], onGregor: [] as string[] }
+    await until('both have the same internal topics', async () => {
+      topics = await onBoth('tool', internalTopicsOf)
+      return topics.onGregor.join() === topics.onKafka.join()
+    }).catch((cause: Error) => {
+      throw new Error(`${cause.message}: ${JSON.stringify(topics)}`, { cause })
+    })
   }
 
   test('describes the topology of a running application', async () => {
@@ -564,7 +583,8 @@ describe('kafka-streams-groups', () => {
 
 describe('an application with group.protocol=streams moves from Kafka to Gregor', () => {
   const program = join(repository, 'bin/gregor.cjs')
-  const command = async (line: string) => (await runOk(process.execPath, [program, ...line.split(' ')])).stdout
+  const command = async (line: string) =>
+    (await runOk(process.execPath, [program, ...line.split(' ')], { timeoutMs: 240_000 })).stdout
 
   longTest('over a link, which copies its offsets and its state', async () => {
     const application = await new StreamsApplication(`127.0.0.1:${kafka.port}`, 'linked').create()
@@ -584,7 +604,7 @@ describe('an application with group.protocol=streams moves from Kafka to Gregor'
     )
     await onKafka.close()
     await application.write()
-    await command(`link promote linked --wait 50s --bootstrap ${gregor.bootstrap}`)
+    await command(`link promote linked --wait 3m --bootstrap ${gregor.bootstrap}`)
     application.bootstrap = gregor.bootstrap
     const onGregor = await application.start(host, 'a')
     await application.write()
@@ -596,7 +616,8 @@ describe('an application with group.protocol=streams moves from Kafka to Gregor'
   test('with gregor migrate, while its members keep running with their ids and tasks', async () => {
     const application = await new StreamsApplication(`127.0.0.1:${kafka.port}`, 'migrated').create()
     await application.configure({ 'num.standby.replicas': 1, 'session.timeout.ms': 60_000 })
-    const [a, b] = await Promise.all([application.start(host, 'a'), application.start(host, 'b')])
+    const start = (name: string) => application.start(host, name, patientTransactions)
+    const [a, b] = await Promise.all([start('a'), start('b')])
     await application.write()
     await application.expectExactCounts(host, a)
     const members = async () =>

@@ -1,7 +1,7 @@
 // Runs exactly-once applications with group.protocol=streams while their instances and the brokers are killed.
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { compileJava, startStreamsJava, streamsVersions } from '../support/java.ts'
 import { inSyncReplicas, kafkaClient, withAdmin } from '../support/kafka.ts'
@@ -10,6 +10,8 @@ import type { Program } from '../support/program.ts'
 import { isLongRun, quickStreamsSettings, StreamsApplication } from '../support/streams-application.ts'
 import { StreamsHost, WAIT_MS } from '../support/streams-host.ts'
 import { until } from '../support/until.ts'
+
+jest.setTimeout(480_000)
 
 let cluster: TestCluster
 const hosts: StreamsHost[] = []

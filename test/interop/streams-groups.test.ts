@@ -1,5 +1,5 @@
 // Tests the features of streams groups (KIP-1071) with Kafka Streams 4.4. The tests share a broker and a JVM.
-import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals'
 import kafkajs from 'kafkajs'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { compileJava } from '../support/java.ts'
@@ -7,12 +7,15 @@ import { kafkaClient, withAdmin } from '../support/kafka.ts'
 import {
   isLongRun,
   PARTITIONS,
+  patientTransactions,
   quickStreamsSettings,
   StreamsApplication,
   vocabulary
 } from '../support/streams-application.ts'
-import { type Settings, StreamsHost, type StreamsInstance } from '../support/streams-host.ts'
+import { type Settings, StreamsHost, type StreamsInstance, WAIT_MS } from '../support/streams-host.ts'
 import { until } from '../support/until.ts'
+
+jest.setTimeout(480_000)
 
 let cluster: TestCluster
 let host: StreamsHost
@@ -41,19 +44,26 @@ test.concurrent('each instance knows which hosts can answer an interactive query
   const start = (name: string) => application.start(host, name, { 'application.server': `${name}:80` })
   const [a, b] = await Promise.all([start('a'), start('b')])
   await Promise.all([runs(a, PARTITIONS), runs(b, PARTITIONS), application.write()])
+  // Each instance learns about the other hosts from its own heartbeats, possibly later than about its tasks.
+  const answer = async (instance: StreamsInstance, word: string, standbys: number) => {
+    const found = await instance.query(word).catch(() => undefined)
+    return found?.count === application.countOf(word) && found.standbys.length === standbys ? found : undefined
+  }
   for (const word of vocabulary) {
-    const answered = async (instance: StreamsInstance) => {
-      const found = await instance.query(word).catch(() => undefined)
-      return found?.count === application.countOf(word) && found.standbys.length === 1 ? found : undefined
+    const agreed = async () => {
+      const answers = await Promise.all([answer(a, word, 1), answer(b, word, 1)])
+      return answers[0] !== undefined && answers[0].active === answers[1]?.active ? answers : undefined
     }
-    const [atA, atB] = await Promise.all([a, b].map((each) => until(`${word} is found`, () => answered(each), 60_000)))
+    const [atA, atB] = await until(`both instances find ${word} at the same host`, agreed, WAIT_MS)
     expect(atA).toEqual(atB)
     expect([atA!.active, ...atA!.standbys].toSorted()).toEqual(['a', 'b'])
   }
   await b.close()
   await runs(a, 2 * PARTITIONS)
-  for (const word of vocabulary)
-    expect(await a.query(word)).toEqual({ active: 'a', standbys: [], count: application.countOf(word) })
+  for (const word of vocabulary) {
+    const found = await until(`${word} is found without a standby`, () => answer(a, word, 0), WAIT_MS)
+    expect(found).toEqual({ active: 'a', standbys: [], count: application.countOf(word) })
+  }
   await a.close()
 })
 
@@ -68,8 +78,10 @@ test.concurrent('standbys are placed in another zone than their active tasks', a
     const statuses = await Promise.all(zone.map((instance) => instance.status()))
     return statuses.flatMap(({ active, standby }) => stateful([...active, ...standby])).toSorted()
   }
-  for (const zone of [instances.slice(0, 2), instances.slice(2)])
-    await until('the zone has one copy of each task', async () => (await heldIn(zone)).join() === '1_0,1_1,1_2,1_3')
+  for (const zone of [instances.slice(0, 2), instances.slice(2)]) {
+    const isComplete = async () => (await heldIn(zone)).join() === '1_0,1_1,1_2,1_3'
+    await until('the zone has one copy of each task', isComplete, WAIT_MS)
+  }
   await closeAll(...instances)
 })
 
@@ -79,10 +91,10 @@ test.concurrent('a new instance warms up a task before it takes the task over', 
   const application = await create('warm-ups')
   const acceptableLag = 50
   await application.configure({ ...warmups, 'acceptable.recovery.lag': acceptableLag })
-  const a = await application.start(host, 'a')
+  const a = await application.start(host, 'a', patientTransactions)
   await application.write(2000)
   await application.expectExactCounts(host, a)
-  const b = await application.start(host, 'b')
+  const b = await application.start(host, 'b', patientTransactions)
   const { active, restored } = await runs(b, PARTITIONS)
   // Without a warm-up, each task would wait for about 2,500 changelog records.
   expect(stateful(active)).not.toEqual([])
@@ -105,7 +117,7 @@ test.concurrent('a warm-up also ends if the client cannot know its lag, because 
 
 test.concurrent('a static member gets its tasks back after a restart, without a rebalance', async () => {
   const application = await create('static')
-  const start = (name: string) => application.start(host, name, { 'group.instance.id': name })
+  const start = (name: string) => application.start(host, name, { ...patientTransactions, 'group.instance.id': name })
   const [a, b] = await Promise.all([start('a'), start('b')])
   const [, { active }] = await Promise.all([runs(a, PARTITIONS), runs(b, PARTITIONS)])
   const { groupEpoch } = await application.reaches('Stable', 2)
@@ -128,7 +140,7 @@ test.concurrent('one instance can shut down the whole application', async () => 
   await Promise.all(instances.map((instance) => runs(instance, PARTITIONS)))
   await application.send(['poison'])
   for (const instance of instances)
-    await until('the instance has stopped', async () => (await instance.status()).state === 'ERROR', 60_000)
+    await until('the instance has stopped', async () => (await instance.status()).state === 'ERROR', WAIT_MS)
   expect(await application.reaches('Empty', 0)).toMatchObject({ members: [] })
 })
 

@@ -1,16 +1,16 @@
 // Takes two clusters through a promotion, a reverse, a failover and the way back. The tests run in order, and each one
 // continues from the state that the previous one left.
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, jest, test } from '@jest/globals'
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import type { LinkResults, LinkStatus, Refusal } from '@gregor/link'
 import { callOperation } from '../support/admin-api.ts'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { fetchOffsets, kafkaClient, withAdmin } from '../support/kafka.ts'
+import { fetchOffsets, kafkaClient, transactionTimeout, withAdmin } from '../support/kafka.ts'
 import { run } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
 
-jest.setTimeout(120_000)
+const WAIT_MS = 120_000
 
 let east: TestCluster
 let west: TestCluster
@@ -31,11 +31,8 @@ beforeAll(async () => {
 afterAll(() => Promise.all([east?.dispose(), west?.dispose()]), 60_000)
 
 const gregor = async (cluster: TestCluster, command: string) => {
-  const result = await run(join(repository, 'node_modules/.bin/gregor'), [
-    ...command.split(' '),
-    '-b',
-    cluster.bootstrap
-  ])
+  const args = [...command.split(' '), '-b', cluster.bootstrap]
+  const result = await run(join(repository, 'node_modules/.bin/gregor'), args, { timeoutMs: 180_000 })
   if (process.env['SHOW'])
     process.stderr.write(`$ gregor ${command}\n${result.stdout}${result.stderr}[${result.code}]\n`)
   return result
@@ -54,11 +51,12 @@ const statesOf = async (cluster: TestCluster) => (await statusOf(cluster)).mirro
 async function caughtUp(cluster: TestCluster): Promise<void> {
   const sinceMs = performance.now()
   let last: LinkStatus | undefined
-  await until('the link has caught up', async () => {
+  const isCaughtUp = async () => {
     const elapsedMs = performance.now() - sinceMs
     last = await statusOf(cluster)
     return last.lag === 0 && (last.recoveryPointSeconds ?? Infinity) * 1000 < elapsedMs
-  }).catch((cause: unknown) => {
+  }
+  await until('the link has caught up', isCaughtUp, WAIT_MS).catch((cause: unknown) => {
     throw new Error(JSON.stringify(last), { cause })
   })
 }
@@ -129,6 +127,7 @@ test('promote names a producer that still writes, and succeeds behind a fence', 
   const writing = (async () => {
     for (; ; acknowledged++) await producer.send({ topic: 'orders', messages: [{ value: 'x' }] })
   })().catch((error: unknown) => error)
+  await until('the producer writes', () => acknowledged > 0)
   const refused = await gregor(west, 'link promote dr')
   expect(refused).toMatchObject({ code: 1, stderr: expect.stringMatching(/writes in orders-1, from producer \d+/) })
   expect(await statesOf(west)).toEqual(['copying', 'copying'])
@@ -162,7 +161,11 @@ test('reverse removes the fence, and copies what was written after the promotion
 })
 
 test('a failover reports the loss and a torn transaction, and reverse saves the lost records', async () => {
-  const producer = kafkaClient(west.bootstrap).producer({ transactionalId: 'checkout', maxInFlightRequests: 1 })
+  const producer = kafkaClient(west.bootstrap).producer({
+    transactionalId: 'checkout',
+    maxInFlightRequests: 1,
+    transactionTimeout
+  })
   await producer.connect()
   const transaction = await producer.transaction()
   await transaction.send({ topic: 'orders', messages: [{ partition: 0, value: 'torn' }] })
@@ -199,7 +202,11 @@ test('a failover reports the loss and a torn transaction, and reverse saves the 
 
 test('the next manager rolls back an interrupted promotion, which can then be repeated', async () => {
   // The promotion waits for this transaction, so it cannot finish before the manager is killed.
-  const producer = kafkaClient(east.bootstrap).producer({ transactionalId: 'slow', maxInFlightRequests: 1 })
+  const producer = kafkaClient(east.bootstrap).producer({
+    transactionalId: 'slow',
+    maxInFlightRequests: 1,
+    transactionTimeout
+  })
   await producer.connect()
   const transaction = await producer.transaction()
   await transaction.send({ topic: 'payments', messages: [{ value: 'open' }] })
@@ -208,12 +215,12 @@ test('the next manager rolls back an interrupted promotion, which can then be re
   await killBroker(west, 1)
   west = { ...west, layout: { ...west.layout, brokers: west.layout.brokers.slice(1) } }
   expect(await interrupted).toBe('interrupted')
-  await until('the fence is removed', async () => !(await deniedTopics(east)))
+  await until('the fence is removed', async () => !(await deniedTopics(east)), WAIT_MS)
   expect(await statesOf(west)).toEqual(['copying', 'copying'])
   await transaction.abort()
   await producer.disconnect()
 
-  expect((await gregor(west, 'link promote dr')).stdout).toContain('Promoted 2 topics')
+  expect((await gregor(west, 'link promote dr --wait 2m')).stdout).toContain('Promoted 2 topics')
   expect(await link(west, 'delete')).toMatchObject({ topics: ['orders', 'payments'], warnings: [] })
   expect(await read(west, 'orders')).toEqual(['a', 'b', 'c', 'd'])
 })

@@ -1,17 +1,17 @@
 // Follows the steps of `gregor migrate --live --link` while producers write through the new cluster. The source is a
 // Gregor cluster here, so that its leaders can be killed cheaply. The tests run in order.
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, jest, test } from '@jest/globals'
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { callOperation } from '../support/admin-api.ts'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { kafkaClient, withAdmin } from '../support/kafka.ts'
+import { kafkaClient, transactionTimeout, withAdmin } from '../support/kafka.ts'
 import { type Load, startLoad } from '../support/load.ts'
 import { readAll } from '../support/reader.ts'
 import { run } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
 
-jest.setTimeout(180_000)
+const WAIT_MS = 120_000
 
 let source: TestCluster
 let target: TestCluster
@@ -31,11 +31,15 @@ afterAll(async () => {
 }, 90_000)
 
 const gregor = (...args: string[]) =>
-  run(join(repository, 'node_modules/.bin/gregor'), [...args, '-b', target.bootstrap])
+  run(join(repository, 'node_modules/.bin/gregor'), [...args, '-b', target.bootstrap], { timeoutMs: 180_000 })
 const migrate = (...args: string[]) => gregor('migrate', '--live', '--link', '--from', source.bootstrap, ...args)
 
 test('creates a link, and names the next steps once records and group offsets have caught up', async () => {
-  const producer = kafkaClient(source.bootstrap).producer({ transactionalId: 'slow', maxInFlightRequests: 1 })
+  const producer = kafkaClient(source.bootstrap).producer({
+    transactionalId: 'slow',
+    maxInFlightRequests: 1,
+    transactionTimeout
+  })
   await producer.connect()
   const transaction = await producer.transaction()
   await transaction.send({ topic: 'payments', messages: [{ value: 'open' }] })
@@ -48,10 +52,11 @@ test('creates a link, and names the next steps once records and group offsets ha
     stage: 'created',
     caughtUp: false
   })
-  await until('the offsets are awaited', async () => (await migrate()).stdout.includes('wait for the group offsets'))
+  const says = (text: string) => async () => (await migrate()).stdout.includes(text)
+  await until('the offsets are awaited', says('wait for the group offsets'), WAIT_MS)
   await transaction.commit()
   await producer.disconnect()
-  await until('the link has caught up', async () => (await migrate()).stdout.includes('Point the producers at Gregor'))
+  await until('the link has caught up', says('Point the producers at Gregor'), WAIT_MS)
   expect(await migrate('--from', target.bootstrap)).toMatchObject({
     code: 2,
     stderr: expect.stringContaining('choose another name with --link NAME')
@@ -75,13 +80,13 @@ test('loses, repeats and reorders nothing across leader changes on both sides an
   const { acknowledged, sent, failures } = (load = startLoad(kafkaClient(target.bootstrap), target.layout, 'orders'))
   const progress = () => {
     const before = acknowledged.size
-    return until('every partition is written', () => acknowledged.size > before + 500, 60_000)
+    return until('every partition is written', () => acknowledged.size > before + 500, WAIT_MS)
   }
   await progress()
   await Promise.all([killBroker(source, 2), killBroker(target, 3)])
   await progress()
   const forwarded = [...acknowledged.keys()]
-  expect(await gregor('link', 'promote', 'kafka')).toMatchObject({ code: 0, stderr: '' })
+  expect(await gregor('link', 'promote', 'kafka', '--wait', '2m')).toMatchObject({ code: 0, stderr: '' })
   await progress()
   await load.stop()
 

@@ -1,11 +1,9 @@
 // Both clusters give out producer ids from 0, and have done so before the link exists (redpanda#31659).
-import { afterAll, beforeAll, expect, jest, test } from '@jest/globals'
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { callOperation } from '../support/admin-api.ts'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { kafkaClient, withAdmin } from '../support/kafka.ts'
+import { kafkaClient, transactionTimeout, withAdmin } from '../support/kafka.ts'
 import { until } from '../support/until.ts'
-
-jest.setTimeout(120_000)
 
 let east: TestCluster
 let west: TestCluster
@@ -23,7 +21,7 @@ const producerOf = (cluster: TestCluster, transactionalId?: string) =>
     idempotent: true,
     maxInFlightRequests: 1,
     createPartitioner: () => () => 0,
-    ...(transactionalId === undefined ? {} : { transactionalId })
+    ...(transactionalId === undefined ? {} : { transactionalId, transactionTimeout })
   })
 
 test('a failover aborts a copied transaction, and keeps the records of a local producer with a copied id', async () => {

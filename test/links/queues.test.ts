@@ -1,14 +1,12 @@
 // A reverse cuts jobs that the old source's queues have already done, and puts other jobs at the same offsets.
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, jest, test } from '@jest/globals'
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import type { LinkResults } from '@gregor/link'
 import { callOperation } from '../support/admin-api.ts'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { runOk } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
-
-jest.setTimeout(180_000)
 
 let east: TestCluster
 let west: TestCluster

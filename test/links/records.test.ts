@@ -1,6 +1,6 @@
 // Copies records between two clusters while the source loses and deletes them. The tests run in order.
 import { setTimeout as pause } from 'node:timers/promises'
-import { afterAll, beforeAll, expect, jest, test } from '@jest/globals'
+import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import {
   Cluster,
   dialWith,
@@ -15,10 +15,8 @@ import type { LinkResults } from '@gregor/link'
 import kafkajs, { type Message } from 'kafkajs'
 import { callOperation } from '../support/admin-api.ts'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { kafkaClient, withAdmin } from '../support/kafka.ts'
+import { ADMIN_TIMEOUT_MS, kafkaClient, withAdmin } from '../support/kafka.ts'
 import { until } from '../support/until.ts'
-
-jest.setTimeout(120_000)
 
 const LARGE = 'x'.repeat(3_000_000)
 let source: TestCluster
@@ -36,10 +34,11 @@ const incidents = async (topic: string) =>
 
 async function caughtUp(): Promise<void> {
   const sinceMs = performance.now()
-  await until('the link has caught up', async () => {
+  const isCaughtUp = async () => {
     const elapsedMs = performance.now() - sinceMs
     return ((await status()).recoveryPointSeconds ?? Infinity) * 1000 < elapsedMs
-  })
+  }
+  await until('the link has caught up', isCaughtUp, 120_000)
 }
 
 /** Writes one compressed batch. */
@@ -124,7 +123,9 @@ test('follows a log start inside a batch, and reports the records that expired w
 })
 
 test('copies a mirror again after it was deleted here', async () => {
-  await withAdmin(kafkaClient(target.bootstrap), (admin) => admin.deleteTopics({ topics: ['trimmed'] }))
+  await withAdmin(kafkaClient(target.bootstrap), (admin) =>
+    admin.deleteTopics({ topics: ['trimmed'], timeout: ADMIN_TIMEOUT_MS })
+  )
   await until('the mirror exists again', async () => (await status()).mirrors.length === 2)
   await caughtUp()
   expect(await read(target, 'trimmed')).toEqual(['5 f'])
@@ -148,7 +149,8 @@ test('saves the records that an unclean election has lost, also a large one, and
 
 test('still knows a recovery point after a restart while the source is down', async () => {
   // The recovery point of a new mirror is stored within three seconds, and no response shows when that has happened.
-  await pause(7000)
+  // The rest of the pause allows for a stall.
+  await pause(12_000)
   await Promise.all([killBroker(source, 2), killBroker(source, 3), killBroker(target, 1)])
   const downMs = performance.now()
   await target.start(1)

@@ -7,7 +7,7 @@ import kafkajs, { type Admin, type Kafka } from 'kafkajs'
 import { setTimeout as pause } from 'node:timers/promises'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { http, urlOf } from '../support/http.ts'
-import { kafkaClient } from '../support/kafka.ts'
+import { ADMIN_TIMEOUT_MS as timeout, kafkaClient, transactionTimeout } from '../support/kafka.ts'
 import { until } from '../support/until.ts'
 
 /** The tests of this file run in order, and share the clusters. */
@@ -59,7 +59,7 @@ class Site {
     const offsets = [{ topic: 'in', partition: 0, offset, leaderEpoch: 0, metadata: 'note' }]
     const isStored = async () =>
       (await sendCommit(await this.coordinator(group), group, { offsets, identity: noMember })).length === 0
-    await until(`${group} has committed`, isStored)
+    await until(`${group} has committed`, isStored, 120_000)
   }
 
   async offset(group: string): Promise<number | undefined> {
@@ -117,7 +117,10 @@ async function startSite(settings: Record<string, string> = {}): Promise<Site> {
 beforeAll(async () => {
   ;[a, b] = await Promise.all([startSite({ 'log.retention.hours': '1000' }), startSite()])
   const topics = ['in', 'out', 'clash', 'doomed', 'idle'].map((topic) => ({ topic }))
-  await Promise.all([a.admin.createTopics({ topics }), b.admin.createTopics({ topics: [{ topic: 'clash' }] })])
+  await Promise.all([
+    a.admin.createTopics({ topics, timeout }),
+    b.admin.createTopics({ topics: [{ topic: 'clash' }], timeout })
+  ])
   await Promise.all([a.produce('in', 10), a.register('s', 'int'), b.call('/config', { compatibility: 'FULL' }, 'PUT')])
   await Promise.all(Array.from({ length: GROUPS }, (_, index) => a.commit(`g${index}`, 1)))
   await a.admin.createAcls({ acl: [aclOf('User:alice'), aclOf('User:both')] })
@@ -131,7 +134,7 @@ afterAll(async () => {
 })
 
 test('copies topics, inherited configs, ACLs, schemas and group offsets', async () => {
-  await until('all groups are copied', async () => (await b.status()).copiedGroups === GROUPS)
+  await until('all groups are copied', async () => (await b.status()).copiedGroups === GROUPS, 120_000)
   const idOf = async ({ cluster }: Site) => (await cluster.topic('in')).topicId
   expect(await idOf(b)).toBe(await idOf(a))
   expect(await b.overrides('in')).toEqual({ 'retention.ms': '3600000000' })
@@ -150,16 +153,16 @@ test('copies topics, inherited configs, ACLs, schemas and group offsets', async 
 })
 
 test('follows changes, never overwrites a local topic, and keeps the mirror of a deleted topic', async () => {
-  await b.admin.createTopics({ topics: [{ topic: 'late' }] })
-  await a.admin.createTopics({ topics: [{ topic: 'late' }] })
-  await a.admin.createPartitions({ topicPartitions: [{ topic: 'out', count: 3 }] })
+  await b.admin.createTopics({ topics: [{ topic: 'late' }], timeout })
+  await a.admin.createTopics({ topics: [{ topic: 'late' }], timeout })
+  await a.admin.createPartitions({ topicPartitions: [{ topic: 'out', count: 3 }], timeout })
   const configEntries = [{ name: 'max.message.bytes', value: '5000' }]
   await a.admin.alterConfigs({
     validateOnly: false,
     resources: [{ type: kafkajs.ConfigResourceTypes.TOPIC, name: 'out', configEntries }]
   })
   await a.admin.deleteAcls({ filters: [aclOf('User:alice'), aclOf('User:both')] })
-  await a.admin.deleteTopics({ topics: ['doomed'] })
+  await a.admin.deleteTopics({ topics: ['doomed'], timeout })
   const isStopped = async () => (await b.status()).mirrors.some(({ state }) => state === 'stopped')
   await until('a mirror has stopped', isStopped)
   await until('both problems are reported', async () => String(await b.codes()) === 'source-topic-deleted,topic-exists')
@@ -178,7 +181,7 @@ test('follows changes, never overwrites a local topic, and keeps the mirror of a
 
 test("applies offsets only after another topic's open transaction has ended, and leaves local groups alone", async () => {
   await b.joinAndLeave('g1')
-  const producer = a.kafka.producer({ transactionalId: 'job', idempotent: true })
+  const producer = a.kafka.producer({ transactionalId: 'job', idempotent: true, transactionTimeout })
   await producer.connect()
   const transaction = await producer.transaction()
   await transaction.send({ topic: 'out', messages: [{ value: 'x', partition: 0 }] })

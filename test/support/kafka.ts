@@ -3,6 +3,11 @@ import { until } from './until.ts'
 
 const patientRetries: RetryOptions = { retries: 40, initialRetryTime: 50, maxRetryTime: 500 }
 
+/** For requests that change topics. One stall uses up kafkajs's default of 5 s. Its requests time out after 30 s. */
+export const ADMIN_TIMEOUT_MS = 25_000
+/** For a transaction that a test keeps open while it waits for something else. */
+export const transactionTimeout = 600_000
+
 /** Returns a kafkajs client that logs nothing and retries for longer than a leader election takes. */
 export function kafkaClient(bootstrap: string, retry = patientRetries, clientId = 'test'): Kafka {
   return new kafkajs.Kafka({

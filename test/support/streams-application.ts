@@ -3,7 +3,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { FindCoordinatorApi } from '@gregor/protocol/messages/find-coordinator'
 import { IncrementalAlterConfigsApi } from '@gregor/protocol/messages/incremental-alter-configs'
 import { StreamsGroupDescribeApi } from '@gregor/protocol/messages/streams-group-describe'
-import { kafkaClient, sendByPartition, withAdmin } from './kafka.ts'
+import { ADMIN_TIMEOUT_MS, kafkaClient, sendByPartition, withAdmin } from './kafka.ts'
 import { type RawClient, rawClient } from './raw-client.ts'
 import { type Settings, type StreamsHost, type StreamsInstance, WAIT_MS } from './streams-host.ts'
 import { until } from './until.ts'
@@ -18,6 +18,9 @@ export const quickStreamsSettings = {
   'group.streams.min.task.offset.interval.ms': '100',
   'group.streams.task.offset.interval.ms': '500'
 }
+
+/** By default, a transaction expires after 10 s. Its thread then drops its tasks and joins the group again. */
+export const patientTransactions = { 'producer.transaction.timeout.ms': 120_000 }
 
 /** The slow tests run only if STREAMS_LONG is set. */
 export const isLongRun = process.env['STREAMS_LONG'] !== undefined
@@ -44,9 +47,9 @@ export class StreamsApplication {
     const sizes = Object.entries(partitions)
     const topics = sizes.map(([name, numPartitions]) => ({ topic: `${this.id}.${name}`, numPartitions }))
     await withAdmin(kafkaClient(this.bootstrap), async (admin) => {
-      await admin.createTopics({ topics, waitForLeaders: false })
+      await admin.createTopics({ topics, waitForLeaders: false, timeout: ADMIN_TIMEOUT_MS })
       for (const { topic } of topics)
-        await until(`${topic} is served`, () => admin.fetchTopicOffsets(topic).catch(() => false))
+        await until(`${topic} is served`, () => admin.fetchTopicOffsets(topic).catch(() => false), WAIT_MS)
     })
     return this
   }

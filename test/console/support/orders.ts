@@ -4,7 +4,7 @@ import { ConsumerGroupHeartbeatApi } from '@gregor/protocol/messages/consumer-gr
 import { FindCoordinatorApi } from '@gregor/protocol/messages/find-coordinator'
 import { OffsetCommitApi } from '@gregor/protocol/messages/offset-commit'
 import type { LocalCluster } from '@gregor/server'
-import { fetchOffsets, kafkaClient, sendByPartition, withAdmin } from '../../support/kafka.ts'
+import { ADMIN_TIMEOUT_MS, fetchOffsets, kafkaClient, sendByPartition, withAdmin } from '../../support/kafka.ts'
 import { type RawClient, rawClient } from '../../support/raw-client.ts'
 import { until } from '../../support/until.ts'
 
@@ -21,7 +21,8 @@ export class Orders {
   static async create(cluster: LocalCluster): Promise<Orders> {
     const orders = new Orders(cluster)
     const kafka = kafkaClient(cluster.bootstrap)
-    await withAdmin(kafka, (admin) => admin.createTopics({ topics: [{ topic: 'orders', numPartitions: 2 }] }))
+    const topics = [{ topic: 'orders', numPartitions: 2 }]
+    await withAdmin(kafka, (admin) => admin.createTopics({ topics, timeout: ADMIN_TIMEOUT_MS }))
     const messages = [0, 1].flatMap((partition) =>
       Array.from({ length: 10 }, (_, n) => ({
         partition,
