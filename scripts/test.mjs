@@ -43,11 +43,11 @@ const suites = {
   search: { config: { testMatch: searches() } },
   /** Tests links between two clusters of real processes. */
   links: { config: { testTimeout: 360_000 } },
-  /** Tests SQL and the job runner on clusters of real processes. */
-  sql: { config: { testTimeout: 120_000 } },
+  /** Tests SQL and the job runner on clusters of real processes. test/sql/support/patience.ts explains the timeout. */
+  sql: { config: { testTimeout: 600_000 } },
   /** Tests the connectors against real databases, file servers and Kafka Connect. */
   connect: {
-    config: { testTimeout: 180_000 },
+    config: { testTimeout: 600_000 },
     before: [['scripts/install/connectors.sh'], ['scripts/install/seaweedfs.sh']]
   },
   /** Kills brokers under load. */

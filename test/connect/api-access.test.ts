@@ -7,11 +7,11 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import type { ConnectorInfo, Validation } from '@gregor/admin/connect'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { until } from '../sql/support/patience.ts'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { http, urlOf } from '../support/http.ts'
 import { freePorts } from '../support/ports.ts'
 import { settingsFor } from '../support/server-with-users.ts'
-import { until } from '../support/until.ts'
 import { ConnectClient } from './support/connect.ts'
 
 const secrets = /plain-token|url-token|file-token|env-token/
@@ -99,7 +99,7 @@ test('connect.port: requires the same login and refuses cross-site requests', as
 
 test("a sink runs with its owner's permissions, and needs no ACL for its group", async () => {
   await clientOf('alice').create('hook', hook)
-  await until('the webhook arrives', () => received.length > 0, 60_000)
+  await until('the webhook arrives', () => received.length > 0)
   expect(received[0]).toEqual({ authorization: 'plain-token', body: 'first' })
   const { gregor } = await clientOf('viewer', 2).until('hook', (status) => status.gregor.lag === 0)
   expect(gregor.owner).toBe('User:alice')
@@ -188,7 +188,7 @@ test('connect.secrets.dir: a restart reads the secret again, and no response or 
   expect(JSON.stringify([validation, replies, cluster.output])).not.toMatch(secrets)
   await writeFile(file, 'token=file-token-new')
   await alice.ok('POST /connectors/hook/restart')
-  await until('the webhook arrives', () => received.some(({ body }) => body === 'second'), 60_000)
+  await until('the webhook arrives', () => received.some(({ body }) => body === 'second'))
   expect(received.at(-1)?.authorization).toBe('file-token-new')
 })
 
@@ -259,7 +259,7 @@ test('a pinned connector runs on its broker, and can be moved while that broker 
   await alice.ok('PATCH /connectors/file/config', { 'local.broker.id': '2' })
   await alice.ok('PUT /connectors/file/resume')
   await clientOf('admin').write('orders', 'third')
-  await until('the line is written', async () => (await readFile(file, 'utf8')).includes('third'), 60_000)
+  await until('the line is written', async () => (await readFile(file, 'utf8')).includes('third'))
   expect([await readFile(file, 'utf8'), (await alice.status('file')).gregor.broker]).toEqual([
     'first\nsecond\nthird\n',
     2

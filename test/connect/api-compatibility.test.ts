@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { ConnectorStatus, Validation } from '@gregor/admin/connect'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { until, WAIT_MS } from '../sql/support/patience.ts'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { http, type HttpReply } from '../support/http.ts'
 import { freePorts } from '../support/ports.ts'
 import { run } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
-import { until } from '../support/until.ts'
 import { ConnectClient } from './support/connect.ts'
 import { type KafkaConnect, startKafkaConnect } from './support/kafka-connect.ts'
 
@@ -206,6 +206,7 @@ seen.append(client.update_connector('py', {**config, 'topics': 'other'})['config
 client.delete_all_connectors(pattern='py')
 print(json.dumps(seen + ['py' in client.list_connectors()]))`
   const python = join(repository, '.tmp/connect/venv/bin/python')
-  const { stdout, stderr } = await run(python, ['-c', script, gregorUrl, join(directory, 'py.out')])
+  const args = ['-c', script, gregorUrl, join(directory, 'py.out')]
+  const { stdout, stderr } = await run(python, args, { timeoutMs: WAIT_MS })
   expect(stdout || stderr).toBe('[0, ["py"], 1, "STOPPED", "other", false]\n')
 })

@@ -3,11 +3,11 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { eventually, until, WAIT_MS } from '../sql/support/patience.ts'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { run } from '../support/run.ts'
 import { settingsFor } from '../support/server-with-users.ts'
 import { repository } from '../support/sources.ts'
-import { until } from '../support/until.ts'
 import { startTestPostgres, type TestPostgres } from './support/postgres.ts'
 
 let cluster: TestCluster
@@ -16,7 +16,9 @@ let directory: string
 
 function gregor(line: string, input = '') {
   const environment = { GREGOR_BOOTSTRAP: cluster.bootstrap, GREGOR_COMMAND_CONFIG: join(directory, 'login') }
-  return run(join(repository, 'node_modules/.bin/gregor'), line.split(' '), { environment, input })
+  const wait = /^connectors (?:create|update|resume) /.test(line) ? ['--wait', '2m'] : []
+  const args = [...line.split(' '), ...wait]
+  return run(join(repository, 'node_modules/.bin/gregor'), args, { environment, input, timeoutMs: WAIT_MS })
 }
 const succeeds = (stdout: unknown) => ({ code: 0, stdout, stderr: '' })
 
@@ -73,7 +75,9 @@ test('exits with code 1 if a valid connector fails on its first record', async (
     code: 1,
     stdout: expect.stringMatching(/^connector bad: failed\. .*offset 0/i)
   })
-  expect((await gregor('connectors list')).stdout).toMatch(/^bad +sink .* failed .*\ncopy .* running .*\n- bad: /m)
+  await eventually(async () => {
+    expect((await gregor('connectors list')).stdout).toMatch(/^bad +sink .* failed .*\ncopy .* running .*\n- bad: /m)
+  })
   expect(await gregor('connectors update bad value.converter=string --unset errors.log.enable')).toEqual(
     succeeds('connector bad: running\n')
   )

@@ -21,7 +21,7 @@ beforeAll(async () => {
     timeoutMs: 240_000
   })
   for (const [index, line] of stdout.trim().split('\n').entries()) expected.set(all[index]!, JSON.parse(line) as Result)
-}, 250_000)
+})
 
 const prefixed = (prefix: string, config: Given = {}): Given =>
   Object.fromEntries(Object.entries(config).map(([name, value]) => [prefix + name, value]))

@@ -3,9 +3,9 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { signalTask, taskProcesses } from '../sql/support/continuous.ts'
+import { TEST_MS, until } from '../sql/support/patience.ts'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { seededRandom } from '../support/seeded-random.ts'
-import { until } from '../support/until.ts'
 import { ConnectClient } from './support/connect.ts'
 import { automatic, upserts } from './support/database-sink.ts'
 import { databasePassword, startMariaDatabase, startPostgresDatabase, type TestDatabase } from './support/databases.ts'
@@ -99,7 +99,7 @@ const writeTransaction = () => postgres.query(Array.from({ length: 12 }, randomS
 async function untilProgress(database: TestDatabase): Promise<void> {
   const count = () => database.query('SELECT count(*) FROM db_src_events').then(String, () => '')
   const before = await count()
-  await until(`${database.engine} receives rows`, async () => ![before, ''].includes(await count()), 90_000)
+  await until(`${database.engine} receives rows`, async () => ![before, ''].includes(await count()))
 }
 
 const brokerOf = async (name: string) =>
@@ -157,12 +157,12 @@ async function contents(database: TestDatabase, prefix: string) {
   return { accounts: await rows('accounts'), documents: await rows('documents'), events: events.flat() }
 }
 
-/** Waits until the target equals `expected`, or has not changed for a minute. */
+/** Waits until the target equals `expected`, or has stopped changing. */
 async function untilCopied(database: TestDatabase, expected: string): Promise<void> {
   // The query fails until the sink has added the new column.
   const read = () => contents(database, 'db_src_').then(JSON.stringify, String)
   for (let before = await read(); before !== expected; before = await read()) {
-    if (await until('the target changes', async () => (await read()) !== before, 60_000).catch(() => false)) continue
+    if (await until('the target changes', async () => (await read()) !== before).catch(() => false)) continue
     const statuses = await Promise.all(['source', ...sinks].map(async (name) => (await connect().status(name)).gregor))
     console.error(`${database.engine} has stopped changing:`, statuses)
     return
@@ -206,5 +206,5 @@ test(
     for (const name of sinks)
       expect((await connect().until(name, 'RUNNING')).gregor.details).toMatchObject({ delivery: 'exactly-once' })
   },
-  rounds * 420_000
+  rounds * TEST_MS
 )

@@ -5,9 +5,9 @@ import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
 import { parquetReadObjects } from 'hyparquet'
 import { startExample } from '../examples/example.ts'
+import { until } from '../sql/support/patience.ts'
 import { startTestCluster } from '../support/cluster.ts'
 import { urlOf } from '../support/http.ts'
-import { until } from '../support/until.ts'
 import { startTestPostgres } from './support/postgres.ts'
 
 test('database-to-lake: changes reach a second table and Parquet files through a view', async () => {
@@ -31,7 +31,7 @@ test('database-to-lake: changes reach a second table and Parquet files through a
       expect(example.output()).not.toContain('Error')
       return (await readdir(root, { recursive: true })).find((name) => name.endsWith('.parquet'))
     }
-    const name = await until('a Parquet file exists', firstFile, 90_000)
+    const name = await until('a Parquet file exists', firstFile)
     expect(name).toMatch(/^country_revenue\/.*country_revenue\+0\+0+\./)
     const file = new Uint8Array(await readFile(join(root, name))).buffer
     const rows = await parquetReadObjects({ file })
@@ -40,6 +40,8 @@ test('database-to-lake: changes reach a second table and Parquet files through a
       'bigint',
       'bigint'
     ])
+    // After Ctrl-C, the example gives the second table only 30 seconds, which may not be enough to start its sink.
+    await until('the second table has rows', () => /^[A-Z]{2} +\d+\.\d\d/m.test(example.output()))
     expect({ code: await example.stop(), output: example.output() }).toEqual({
       code: 0,
       output: expect.stringContaining('The second table equals the same query in Postgres.')

@@ -6,10 +6,10 @@ import { type ClientContext, Producer } from '@gregor/client'
 import { listAll } from '@gregor/tier/bucket'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { clientContext, signalTask, taskProcesses } from '../sql/support/continuous.ts'
+import { TEST_MS, until } from '../sql/support/patience.ts'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { startTestStore, type TestStore } from '../support/seaweed.ts'
 import { seededRandom } from '../support/seeded-random.ts'
-import { until } from '../support/until.ts'
 import { ConnectClient } from './support/connect.ts'
 import { bucketKeys } from './support/file-sink.ts'
 import { type Intercept, startStoreProxy } from './support/store-proxy.ts'
@@ -194,14 +194,14 @@ test(
     expect(expected.length).toBeGreaterThan(100)
     expect(origins.map(({ partition, offset }) => `${partition}:${offset}`).sort()).toEqual(expected)
   },
-  180_000 * rounds
+  TEST_MS * rounds
 )
 
 test('the records before a bad one are written before the task stops, so that skipping it loses nothing else', async () => {
   await connect.createTopic('strict')
   for (const value of ['{"at":0}', '{"at":1}', '{"at":"never"}']) await connect.write('strict', value)
   await connect.create('strict', configFor('strict', { 'partition.by': 'day', 'timestamp.field': 'at' }))
-  const { gregor } = await connect.until('strict', (status) => status.gregor.error !== null)
+  const { gregor } = await connect.until('strict', (status) => status.gregor.state === 'failed')
   expect(gregor.error).toMatch(/offset 2.*timestamp\.field/)
   expect(await linesOf('strict')).toEqual(['{"at":0}', '{"at":1}'])
 })

@@ -1,8 +1,8 @@
 import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { until } from '../sql/support/patience.ts'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { until } from '../support/until.ts'
 import { ConnectClient } from './support/connect.ts'
 import { type FileServer, startFileServer } from './support/file-servers.ts'
 
@@ -41,7 +41,7 @@ test('a broker reads CSV over SFTP, stops at a bad row, and continues there once
     'errors.tolerance': 'all',
     'errors.deadletterqueue.topic.name': 'bad'
   })
-  await until('the file is moved', () => !readdirSync(server.directory).includes('may.csv'), 60_000)
+  await until('the file is moved', () => !readdirSync(server.directory).includes('may.csv'))
   expect(await connect.untilRecords('orders', 2)).toMatchObject([
     { key: '01', value: { id: '01', amount: 1234.5 } },
     { key: '03', value: { id: '03', amount: 2 } }

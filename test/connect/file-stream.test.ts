@@ -2,9 +2,9 @@ import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSyn
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { until } from '../sql/support/patience.ts'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { http, urlOf } from '../support/http.ts'
-import { until } from '../support/until.ts'
 import { ConnectClient } from './support/connect.ts'
 import { type KafkaConnect, startKafkaConnect } from './support/kafka-connect.ts'
 
@@ -34,7 +34,7 @@ function linesOf(name: string, count: number): Promise<string[]> {
     const lines = existsSync(pathOf(name)) ? readFileSync(pathOf(name), 'utf8').split('\n').slice(0, -1) : []
     return lines.length >= count ? lines : undefined
   }
-  return until(`${name} has ${count} lines`, enough, 90_000)
+  return until(`${name} has ${count} lines`, enough)
 }
 
 const valuesOf = async (topic: string, count: number): Promise<unknown[]> =>
@@ -123,10 +123,10 @@ async function move(name: string, from: Api, to: Api): Promise<void> {
     return (status?.connector.state === 'STOPPED' && status.tasks.length === 0) || undefined
   }
   await from(`PUT ${path}/stop`)
-  await until(`${name} has stopped`, isStopped(from), 60_000)
+  await until(`${name} has stopped`, isStopped(from))
   const [config, offsets] = [await from(`GET ${path}/config`), await from(`GET ${path}/offsets`)]
   await to('POST /connectors', { name, config, initial_state: 'STOPPED' })
-  await until(`the copy of ${name} is stopped`, isStopped(to), 60_000)
+  await until(`the copy of ${name} is stopped`, isStopped(to))
   await to(`PATCH ${path}/offsets`, offsets)
   await from(`DELETE ${path}`)
   await to(`PUT ${path}/resume`)
@@ -136,17 +136,13 @@ test('moves a source and a sink to Kafka Connect and back without a gap or a dup
   const worker = await starting!
   const ours: Api = (line, body) => gregor.ok(line, body)
   const theirs: Api = (line, body) =>
-    until(
-      `Kafka Connect accepts ${line}`,
-      async () => {
-        const reply = await worker.request(...(line.split(' ') as [string, string]), body)
-        // Kafka Connect responds with 409 during a rebalance.
-        if (reply.status === 409) return undefined
-        if (reply.status >= 300) throw new Error(`${line}: ${JSON.stringify(reply)}`)
-        return reply.body ?? {}
-      },
-      60_000
-    )
+    until(`Kafka Connect accepts ${line}`, async () => {
+      const reply = await worker.request(...(line.split(' ') as [string, string]), body)
+      // Kafka Connect responds with 409 during a rebalance.
+      if (reply.status === 409) return undefined
+      if (reply.status >= 300) throw new Error(`${line}: ${JSON.stringify(reply)}`)
+      return reply.body ?? {}
+    })
   const written: string[] = []
   const write = (): void => {
     const lines = Array.from({ length: 500 }, (_, index) => `line ${written.length + index}`)

@@ -6,9 +6,9 @@ import { join } from 'node:path'
 import { type ClientContext, Producer } from '@gregor/client'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { admin, clientContext, signalTask, write } from '../sql/support/continuous.ts'
+import { until } from '../sql/support/patience.ts'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { settingsFor } from '../support/server-with-users.ts'
-import { until } from '../support/until.ts'
 import { startCommitCutter } from './support/commit-cutter.ts'
 import { ConnectClient } from './support/connect.ts'
 import { automatic, upserts } from './support/database-sink.ts'
@@ -41,7 +41,7 @@ const databaseSink = (url: string) => ({
 async function expectEventually(read: () => Promise<unknown>, expected: unknown): Promise<void> {
   // After a timeout, the assertion shows the difference.
   const isExpected = async () => JSON.stringify(await read()) === JSON.stringify(expected)
-  await until('the target has caught up', isExpected, 60_000).catch(() => {})
+  await until('the target has caught up', isExpected).catch(() => {})
   expect(await read()).toEqual(expected)
 }
 
@@ -227,7 +227,7 @@ describe('a database sink continues at the right offset', () => {
     cutter.refuse(true)
     await connect.ok('PUT /connectors/orders/stop')
     cutter.refuse(false)
-    expect((await connect.status('orders')).gregor.lag).toBe(numbers.length)
+    expect((await connect.until('orders', ({ gregor }) => gregor.lag !== null)).gregor.lag).toBe(numbers.length)
     return numbers
   }
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { until } from '../sql/support/patience.ts'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { until } from '../support/until.ts'
 import { followTopics, type RawRecord } from './support/committed-records.ts'
 import { ConnectClient } from './support/connect.ts'
 import { type KafkaConnect, startKafkaConnect } from './support/kafka-connect.ts'
@@ -20,7 +20,7 @@ beforeAll(async () => {
   ])
   gregor = new ConnectClient(cluster)
   worker = await startKafkaConnect(cluster.bootstrap)
-}, 180_000)
+})
 
 afterAll(async () => {
   await worker?.dispose()
@@ -162,10 +162,8 @@ test('writes the same keys, values and schemas as Debezium, in each mode', async
   }
   const { records, stop } = await followTopics(cluster.bootstrap, topics)
   const untilAllHave = (text: string) =>
-    until(
-      `all topics have ${text}`,
-      () => topics.every((topic) => records.get(topic)!.some(({ value }) => value?.includes(text))),
-      90_000
+    until(`all topics have ${text}`, () =>
+      topics.every((topic) => records.get(topic)!.some(({ value }) => value?.includes(text)))
     )
   try {
     await untilAllHave('"snapshot":"last"')
@@ -187,7 +185,7 @@ test('writes the same keys, values and schemas as Debezium, in each mode', async
     await askWorker('DELETE', `/connectors/theirs_${mode}`)
     await gregor.ok(`DELETE /connectors/ours_${mode}`)
   }
-}, 240_000)
+})
 
 test("runs the config of Debezium's tutorial, and moves to Kafka Connect and back while rows are written", async () => {
   await postgres.query('CREATE DATABASE shop')
@@ -214,8 +212,7 @@ test("runs the config of Debezium's tutorial, and moves to Kafka Connect and bac
     while (!writes.signal.aborted)
       await writer.query('INSERT INTO inventory.orders (n) SELECT generate_series(1, 3); SELECT pg_sleep(0.02)')
   })()
-  const moreRecords = (count = received.length + 30) =>
-    until('more records arrive', () => received.length >= count, 60_000)
+  const moreRecords = (count = received.length + 30) => until('more records arrive', () => received.length >= count)
   try {
     await moreRecords()
     await gregor.ok(`PUT /connectors/${name}/stop`)
@@ -226,11 +223,7 @@ test("runs the config of Debezium's tutorial, and moves to Kafka Connect and bac
     })
     await askWorker('PATCH', `/connectors/${name}/offsets`, await gregor.ok(`GET /connectors/${name}/offsets`))
     await askWorker('PUT', `/connectors/${name}/resume`)
-    await until(
-      'Debezium writes',
-      () => received.some(({ headers }) => '__debezium.context.connectorName' in headers),
-      60_000
-    )
+    await until('Debezium writes', () => received.some(({ headers }) => '__debezium.context.connectorName' in headers))
     await moreRecords()
     await askWorker('PUT', `/connectors/${name}/stop`)
     await until('Debezium has stopped', async () => {
@@ -255,4 +248,4 @@ test("runs the config of Debezium's tutorial, and moves to Kafka Connect and bac
     await Promise.allSettled([stop(), writing])
     await writer.end()
   }
-}, 240_000)
+})

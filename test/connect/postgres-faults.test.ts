@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { admin, signalTask, taskProcesses } from '../sql/support/continuous.ts'
+import { TEST_MS, until } from '../sql/support/patience.ts'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { seededRandom } from '../support/seeded-random.ts'
-import { until } from '../support/until.ts'
 import { followTopics } from './support/committed-records.ts'
 import { ConnectClient } from './support/connect.ts'
 import { type Envelope, loginOf } from './support/postgres-source.ts'
@@ -18,7 +18,7 @@ let cluster: TestCluster
 beforeAll(async () => {
   const settings = { 'group.initial.rebalance.delay.ms': '0' }
   ;[postgres, cluster] = await Promise.all([startTestPostgres(), startTestCluster({ settings })])
-}, 120_000)
+})
 afterAll(() => Promise.all([cluster?.dispose(), postgres?.dispose()]))
 
 /** The trigger records every change in the same transaction, which gives the expected records. */
@@ -40,11 +40,7 @@ function randomTransaction(): string {
 /** Writes until `stop` aborts, and connects again when the database has restarted. */
 async function write(stop: AbortSignal): Promise<void> {
   while (!stop.aborted) {
-    const client = await until(
-      'the database accepts connections',
-      () => postgres.connect().catch(() => undefined),
-      120_000
-    )
+    const client = await until('the database accepts connections', () => postgres.connect().catch(() => undefined))
     let isConnected = true
     while (isConnected && !stop.aborted)
       isConnected = await client.query(randomTransaction()).then(
@@ -83,7 +79,7 @@ test(
       api.send('GET /connectors/shop/offsets').then(({ status, text }) => (status === 200 ? text : undefined))
     const progress = async () => {
       const before = await until('the offsets are available', offsets)
-      await until('the connector commits', async () => ((await offsets()) ?? before) !== before, 90_000)
+      await until('the connector commits', async () => ((await offsets()) ?? before) !== before)
     }
     /** Returns the connector's broker, and directs later requests to another one. */
     const host = async () => {
@@ -138,7 +134,7 @@ test(
     // The size of the backlog depends on the machine's load, so the timeout only applies to a stall.
     while (records.get(topic)!.at(-1)?.key !== '{"id":-1}') {
       const { length } = records.get(topic)!
-      await until('more changes arrive', () => records.get(topic)!.length > length, 90_000)
+      await until('more changes arrive', () => records.get(topic)!.length > length)
     }
     await stop()
     const received = records.get(topic)!.flatMap(({ value }) => (value === null ? [] : (JSON.parse(value) as Envelope)))
@@ -148,5 +144,5 @@ test(
       byId(received.map(({ before, after }) => [(after ?? before)!['id'], after?.['version'] ?? 'deleted']))
     ).toEqual(byId(history.map(({ id, change }) => [id, change])))
   },
-  420_000 * ROUNDS
+  TEST_MS * ROUNDS
 )

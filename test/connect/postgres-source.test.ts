@@ -3,8 +3,8 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } fr
 import { postgresSource } from '../../packages/services/connect/src/connectors/postgres/source.ts'
 import { DataLossError, type StructSchema } from '../../packages/services/connect/src/kit/index.ts'
 import { fieldOf } from '../../packages/services/connect/src/values/index.ts'
+import { until } from '../sql/support/patience.ts'
 import { CertificateAuthority } from '../support/certificates.ts'
-import { until } from '../support/until.ts'
 import {
   debeziumClass,
   loginOf,

@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import kafkajs, { type Admin, type Kafka, type Message, type Producer } from 'kafkajs'
+import { until } from '../sql/support/patience.ts'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { http, urlOf } from '../support/http.ts'
 import { kafkaClient, sendByPartition, withAdmin } from '../support/kafka.ts'
-import { until } from '../support/until.ts'
 import { ConnectClient } from './support/connect.ts'
 import { killConnector } from './support/processes.ts'
 
@@ -57,11 +57,7 @@ const send = (topic: string, values: readonly string[], partition = 0) =>
 const linesOf = async (file: string) =>
   (await readFile(join(root, file), 'utf8').catch(() => '')).split('\n').slice(0, -1)
 const untilLines = (file: string, count: number) =>
-  until(
-    `${file} has ${count} lines`,
-    () => linesOf(file).then((lines) => (lines.length >= count ? lines : undefined)),
-    60_000
-  )
+  until(`${file} has ${count} lines`, () => linesOf(file).then((lines) => (lines.length >= count ? lines : undefined)))
 const valuesOf = async (topic: string, count: number) =>
   (await connect.untilRecords(topic, count)).map(({ value }) => value)
 const traceOf = async (name: string) => (await connect.until(name, 'FAILED')).tasks[0]!.trace
@@ -81,7 +77,7 @@ describe('a source task', () => {
     await createSource('killed', { 'batch.size': '100' })
     for (let kills = 0, before = 0; kills < 2 * rounds; kills++, before = await endOffset()) {
       await append()
-      await until('the source writes', async () => (await endOffset()) > before + 1, 90_000)
+      await until('the source writes', async () => (await endOffset()) > before + 1)
       await killConnector(cluster, 'killed')
     }
     expect(await valuesOf('killed', lines.length)).toEqual(lines)
@@ -113,9 +109,9 @@ describe('a source task', () => {
     await connect.ok('PATCH /connectors/strict/config', { 'errors.tolerance': 'all' })
     expect(await valuesOf('strict', 2)).toEqual(['first', 'last'])
     await connect.until('strict', ({ gregor }) => gregor.details['skippedRecords'] === 1)
-    expect(cluster.output.filter(({ line }) => line.includes('skipped a record. Cannot process strict'))).toHaveLength(
-      1
-    )
+    const logged = () => cluster.output.filter(({ line }) => line.includes('skipped a record. Cannot process strict'))
+    await until('the record is logged', () => logged().length > 0)
+    expect(logged()).toHaveLength(1)
   })
 })
 
@@ -146,7 +142,7 @@ describe('a sink task', () => {
       return (json as { producerEpoch?: number }).producerEpoch
     }
     await createSink('shrinking', { topics: 'absent', 'tasks.max': '2' })
-    await until('the second task has started', async () => (await epochOfSecond()) !== undefined, 90_000)
+    await until('the second task has started', async () => (await epochOfSecond()) !== undefined)
     // A running task could change its epoch itself.
     await connect.ok('PUT /connectors/shrinking/stop')
     const before = await epochOfSecond()
@@ -190,7 +186,8 @@ describe('a sink task', () => {
     expect(await traceOf('unlucky')).toMatch(
       /offset 0 of topic unlucky, partition 0 cannot be written.*max.message.bytes/
     )
-    expect([(await connect.status('unlucky')).gregor.lag, await linesOf('unlucky')]).toEqual([2, []])
+    const { gregor } = await connect.until('unlucky', (status) => status.gregor.lag !== null)
+    expect([gregor.lag, await linesOf('unlucky')]).toEqual([2, []])
     await connect.ok('DELETE /connectors/unlucky')
   })
 
@@ -210,6 +207,7 @@ describe('a sink task', () => {
     expect(await untilLines('target/out', 1)).toEqual(['kept'])
     expect(await connect.read('events-dead')).toEqual([])
 
+    await untilLag('patient', 0)
     await connect.ok('PUT /connectors/patient/pause')
     await send('events', ['lost', 'lost', 'next'])
     expect((await http(`${urlOf(cluster, 1)}/admin/v1/topics/events/trim`, { json: { before: 3 } })).status).toBe(200)

@@ -10,7 +10,7 @@ let store: TestStore
 let prefixes = 0
 const cleanUps: (() => void)[] = []
 
-beforeAll(async () => void (store = await startTestStore()), 120_000)
+beforeAll(async () => void (store = await startTestStore()))
 afterEach(() => cleanUps.splice(0).forEach((cleanUp) => cleanUp()))
 afterAll(() => store.dispose())
 

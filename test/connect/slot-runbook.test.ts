@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { until } from '../sql/support/patience.ts'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { http, urlOf } from '../support/http.ts'
-import { until } from '../support/until.ts'
 import { ConnectClient } from './support/connect.ts'
 import { startTestPostgres, type TestPostgres } from './support/postgres.ts'
 import { loginOf } from './support/postgres-source.ts'

@@ -14,7 +14,7 @@ import {
   transportKeys,
   validateTransport
 } from '../../packages/services/connect/src/transports/index.ts'
-import { until } from '../support/until.ts'
+import { until } from '../sql/support/patience.ts'
 import { testContext } from './support/context.ts'
 import { type FileServer, startFileServer, type TransportName, transports } from './support/file-servers.ts'
 

@@ -1,9 +1,9 @@
 import { afterAll, expect, test } from '@jest/globals'
 import kafkajs from 'kafkajs'
 import { signalTask, taskProcesses } from '../sql/support/continuous.ts'
+import { TEST_MS, until } from '../sql/support/patience.ts'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { kafkaClient, sendByPartition } from '../support/kafka.ts'
-import { until } from '../support/until.ts'
 import { ConnectClient } from './support/connect.ts'
 import { closeReceivers, startReceiver } from './support/webhook-receiver.ts'
 
@@ -32,7 +32,7 @@ test(
     let requests = 0
     let isDown = false
     let perKey = 0
-    const allArrive = () => until('all webhooks have arrived', () => ids.size === perKey * KEYS, 90_000)
+    const allArrive = () => until('all webhooks have arrived', () => ids.size === perKey * KEYS)
     const url = await startReceiver((body, { 'webhook-id': id, 'kafka-key': key }) => {
       if (isDown) return ++requests % 2 === 0 ? [503] : undefined
       if (++requests % 97 === 0) return [500]
@@ -55,7 +55,7 @@ test(
         const broker = (await status())?.broker
         return broker && childrenOf(broker).length > 0 ? broker : undefined
       }
-      const broker = await until('the connector has a process', running, 90_000)
+      const broker = await until('the connector has a process', running)
       api = new ConnectClient(cluster, { broker: (broker % BROKERS) + 1 })
       return { broker, pids: childrenOf(broker) }
     }
@@ -77,7 +77,7 @@ test(
         const frozen = [cluster.process(broker).pid, ...(withTask ? pids : [])]
         for (const pid of frozen) signalTask(pid, 'SIGSTOP')
         try {
-          await until('the connector has moved', async () => ((await status())?.broker ?? broker) !== broker, 90_000)
+          await until('the connector has moved', async () => ((await status())?.broker ?? broker) !== broker)
           await allArrive()
         } finally {
           for (const pid of frozen) signalTask(pid, 'SIGCONT')
@@ -106,7 +106,7 @@ test(
     expect([...arrived.values()]).toEqual(Array.from({ length: KEYS }, () => inOrder))
     expect(await api.read('dlq.connect-hook')).toEqual([])
   },
-  240_000 * Math.max(1, ROUNDS)
+  TEST_MS * Math.max(1, ROUNDS)
 )
 
 async function produce(first: number): Promise<void> {

@@ -9,7 +9,7 @@ import { startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { run, runOk } from '../support/run.ts'
 import { settingsFor } from '../support/server-with-users.ts'
 import { repository } from '../support/sources.ts'
-import { until } from '../support/until.ts'
+import { until, WAIT_MS } from './support/patience.ts'
 
 const gregor = join(repository, 'node_modules/.bin/gregor')
 let cluster: TestCluster
@@ -25,12 +25,12 @@ beforeAll(async () => {
   await writeFile(environment['GREGOR_COMMAND_CONFIG']!, properties)
   await runOk(gregor, ['topics', 'create', 'bids', '--partitions', '1'], { environment })
   await runOk(gregor, ['produce', 'bids'], { environment, input: '{"price":9007199254740993}\n{broken\n' })
-}, 120_000)
-afterAll(() => Promise.all([cluster?.dispose(), rm(directory, { recursive: true, force: true })]), 60_000)
+})
+afterAll(() => Promise.all([cluster?.dispose(), rm(directory, { recursive: true, force: true })]))
 
 test('runs a script from standard input until a statement fails', async () => {
   const input = "SELECT max(price) AS top, ';' AS s FROM bids;\nSELECT prize FROM bids;\nSELECT 1;\n"
-  expect(await run(gregor, ['sql', '--json'], { environment, input })).toEqual({
+  expect(await run(gregor, ['sql', '--json'], { environment, input, timeoutMs: WAIT_MS })).toEqual({
     code: 1,
     stdout: '{"top":9007199254740993,"s":";"}\n',
     stderr: expect.stringMatching(
@@ -40,13 +40,14 @@ test('runs a script from standard input until a statement fails', async () => {
 })
 
 test.each(['-- the total\nSELECT 1 AS n', '--n=1\nSELECT 1 AS n'])('runs the argument %j', async (script) => {
-  const outcome = await run(gregor, ['sql', script, '--csv'], { environment })
+  const outcome = await run(gregor, ['sql', script, '--csv'], { environment, timeoutMs: WAIT_MS })
   expect(outcome).toEqual({ code: 0, stdout: 'n\n1\n', stderr: '' })
 })
 
 test('ends quietly when its output is closed', async () => {
   const pipeline = `set -o pipefail; '${gregor}' sql --csv 'FROM range(1000000000)' | head -2`
-  expect(await run('bash', ['-c', pipeline], { environment })).toEqual({ code: 0, stdout: 'range\n0\n', stderr: '' })
+  const outcome = await run('bash', ['-c', pipeline], { environment, timeoutMs: WAIT_MS })
+  expect(outcome).toEqual({ code: 0, stdout: 'range\n0\n', stderr: '' })
 })
 
 test('follows a result until Ctrl-C', async () => {

@@ -53,4 +53,4 @@ test("a query needs its owner's permissions, and loses nothing while they are wi
     expect(await eventualRows(cluster, 'FROM total', [[total]], alice)).toEqual(sorted([[total]]))
     await untilJob(cluster, 'total', ({ state }) => state === 'running', root)
   }
-}, 180_000)
+})

@@ -7,7 +7,6 @@ import { restore } from '../../packages/services/sql/src/continuous/run/restore.
 import { DuckDatabase } from '../../packages/services/sql/src/io/duckdb.ts'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { http, openHttp, urlOf } from '../support/http.ts'
-import { until } from '../support/until.ts'
 import {
   admin,
   caughtUp,
@@ -19,6 +18,7 @@ import {
   untilJob,
   write
 } from './support/continuous.ts'
+import { eventually, patientQueries, TEST_MS, until } from './support/patience.ts'
 import { sql, trySql } from './support/sql.ts'
 import { fillTopic, type TopicOptions } from './support/topics.ts'
 
@@ -28,17 +28,21 @@ let context: ClientContext
 beforeAll(async () => {
   cluster = await startTestCluster({
     brokers: 1,
-    settings: { 'sql.state.max.bytes': '100000', 'sql.max.followed.queries': '2', 'sql.max.concurrent.queries': '5' }
+    settings: {
+      ...patientQueries,
+      'sql.state.max.bytes': '100000',
+      'sql.max.followed.queries': '2',
+      'sql.max.concurrent.queries': '5'
+    }
   })
   context = clientContext(cluster)
-}, 90_000)
+})
 
 afterAll(async () => {
   context.cluster.close()
   await cluster.dispose()
 })
 
-const TIMEOUT_MS = 150_000
 const compacted = { configs: { 'cleanup.policy': 'compact' } }
 const values = (...all: unknown[]): TestRecord[] => all.map((value) => ({ value }))
 const at = (seconds: number): string =>
@@ -71,16 +75,8 @@ describe('statements', () => {
       expect((await failureOf(create))?.message).toContain('use CREATE OR REPLACE')
       expect((await run('CREATE STREAM IF NOT EXISTS big AS FROM orders')).message).toContain('was not changed')
       const job = await caughtUp(cluster, 'big')
-      expect((await sql(cluster, 'SHOW QUERIES')).rows).toContainEqual([
-        'big',
-        'stream',
-        'running',
-        0,
-        null,
-        0,
-        0,
-        null
-      ])
+      const listed = ['big', 'stream', 'running', 0, null, 0, 0, null]
+      await eventually(async () => expect((await sql(cluster, 'SHOW QUERIES')).rows).toContainEqual(listed))
 
       // A field that was added to the input reaches the query when it is replaced.
       expect((await run('CREATE OR REPLACE STREAM big AS SELECT n, added FROM orders')).message).toContain(
@@ -97,7 +93,7 @@ describe('statements', () => {
       expect((await run('DROP STREAM IF EXISTS big')).message).toContain('nothing was dropped')
       expect((await failureOf(create))?.message).toContain('Topic big already exists and has records')
     },
-    TIMEOUT_MS
+    TEST_MS
   )
 
   test.concurrent(
@@ -121,7 +117,7 @@ describe('statements', () => {
       const { records } = await fetchAt(context.cluster, place, { bytesMax: 1e6, readCommitted: true })
       expect(Array.from(records, ({ key }) => key)).toEqual(keys)
     },
-    TIMEOUT_MS
+    TEST_MS
   )
 
   test.concurrent(
@@ -139,7 +135,7 @@ describe('statements', () => {
       expect(features['gregor.version']).toBe(6)
       await run('DROP STREAM dated')
     },
-    TIMEOUT_MS
+    TEST_MS
   )
 
   test.concurrent(
@@ -173,7 +169,7 @@ describe('statements', () => {
         []
       )
     },
-    TIMEOUT_MS
+    TEST_MS
   )
 
   test.concurrent(
@@ -199,7 +195,7 @@ describe('statements', () => {
       expect(json).toMatchObject({ schemaType: 'JSON', schema: expect.stringContaining('"items"') })
       await run('DROP MATERIALIZED VIEW scarce')
     },
-    TIMEOUT_MS
+    TEST_MS
   )
 })
 
@@ -219,7 +215,7 @@ describe('a chain of queries', () => {
       await run('DROP STREAM dear')
       await run('DROP STREAM priced')
     },
-    TIMEOUT_MS
+    TEST_MS
   )
 })
 
@@ -242,7 +238,7 @@ describe('records', () => {
       expect(await endOf(stateTopic)).toBe(after)
       await run('DROP STREAM dripped')
     },
-    TIMEOUT_MS
+    TEST_MS
   )
 
   test.concurrent(
@@ -281,7 +277,7 @@ describe('records', () => {
       )
       await run('DROP STREAM parsed')
     },
-    TIMEOUT_MS
+    TEST_MS
   )
 
   test.concurrent(
@@ -304,7 +300,7 @@ describe('records', () => {
       await expectRows('SELECT t FROM "per_second.rejected"', [at(0)])
       await run('DROP STREAM per_second')
     },
-    TIMEOUT_MS
+    TEST_MS
   )
 
   test.concurrent(
@@ -326,7 +322,7 @@ describe('records', () => {
       await expectRows('SELECT count(*), count(name) FROM named', [20, 20])
       await run('DROP STREAM named')
     },
-    TIMEOUT_MS
+    TEST_MS
   )
 
   test.concurrent(
@@ -351,7 +347,7 @@ describe('records', () => {
       expect((await run('DROP STREAM fine')).warnings).toEqual([expect.stringContaining('The query coarse reads fine')])
       await run('DROP MATERIALIZED VIEW coarse')
     },
-    TIMEOUT_MS
+    TEST_MS
   )
 })
 
@@ -367,7 +363,7 @@ describe('a query that cannot go on', () => {
       await write(context, 'brief', values({ n: 2 }, { n: 3 }, { n: 4 }))
       await admin(cluster, 'POST /topics/brief/trim', { json: { before: 3 } })
       await admin(cluster, 'POST /jobs/kept/resume')
-      const { error } = await untilJob(cluster, 'kept', (job) => job.error !== null)
+      const { error } = await untilJob(cluster, 'kept', (job) => job.state === 'failed')
       expect(error).toMatch(/offsets 1 to 2 of brief-0 were deleted .* CREATE OR REPLACE/)
       expect((await run(create)).warnings).toEqual([expect.stringContaining('skips the offsets 1 to 2 of brief-0')])
       await expectRows('FROM kept', [1], [4])
@@ -379,7 +375,7 @@ describe('a query that cannot go on', () => {
       await expectRows('SELECT count(*) FROM kept', [7])
       await run('DROP STREAM kept')
     },
-    TIMEOUT_MS
+    TEST_MS
   )
 
   test.concurrent(
@@ -391,13 +387,13 @@ describe('a query that cannot go on', () => {
       await caughtUp(cluster, 'headcount')
       await admin(cluster, 'DELETE /topics/headcount')
       await write(context, 'tallied', values({ n: 2 }))
-      const { error } = await untilJob(cluster, 'headcount', (job) => job.error !== null)
+      const { error } = await untilJob(cluster, 'headcount', (job) => job.state === 'failed')
       expect(error).toContain('cannot write to headcount, which was deleted')
       await run(create)
       await expectRows('FROM headcount', [2])
       await run('DROP MATERIALIZED VIEW headcount')
     },
-    TIMEOUT_MS
+    TEST_MS
   )
 
   test(
@@ -409,12 +405,12 @@ describe('a query that cannot go on', () => {
       await run('CREATE MATERIALIZED VIEW counts AS SELECT word, count(*) AS n FROM words GROUP BY word')
       await untilJob(cluster, 'counts', ({ details }) => Number(details['stateBytes']) > 1000)
       await write(context, 'words', words(100, 10_000))
-      expect((await untilJob(cluster, 'counts', ({ error }) => error !== null)).error).toContain(
+      expect((await untilJob(cluster, 'counts', ({ state }) => state === 'failed')).error).toContain(
         'sql.state.max.bytes allows 97.7 KiB'
       )
       await run('DROP MATERIALIZED VIEW counts')
     },
-    TIMEOUT_MS
+    TEST_MS
   )
 })
 
@@ -456,7 +452,7 @@ test(
     await expectRows('FROM tally', ['a', 103])
     await run('DROP MATERIALIZED VIEW tally')
   },
-  TIMEOUT_MS
+  TEST_MS
 )
 
 test('a restore reports its progress up to the end of the state topic', async () => {
@@ -537,5 +533,5 @@ test(
     // The top rows of a window are followed as a stream, so they get no key and no row number.
     expect(top).toEqual({ columns: [{ name: 'window_end', type: 'TIMESTAMP' }] })
   },
-  TIMEOUT_MS
+  TEST_MS
 )

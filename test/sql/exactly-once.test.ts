@@ -6,7 +6,6 @@ import type { ClientContext } from '@gregor/client'
 import { FindCoordinatorApi } from '@gregor/protocol/messages/find-coordinator'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { seededRandom } from '../support/seeded-random.ts'
-import { until } from '../support/until.ts'
 import {
   admin,
   caughtUp,
@@ -19,6 +18,7 @@ import {
   untilJob,
   write
 } from './support/continuous.ts'
+import { eventually, patientQueries, TEST_MS, until } from './support/patience.ts'
 import { sql } from './support/sql.ts'
 import { fillTopic } from './support/topics.ts'
 import { type JudgedQuery, judgedQueries, PARTITIONS, Workload } from './support/workload.ts'
@@ -32,7 +32,7 @@ let cluster: TestCluster
 let context: ClientContext
 
 beforeAll(async () => {
-  cluster = await startTestCluster()
+  cluster = await startTestCluster({ settings: patientQueries })
   context = clientContext(cluster)
   const compacted = { partitions: PARTITIONS, configs: { 'cleanup.policy': 'compact' } }
   await Promise.all([
@@ -47,7 +47,7 @@ beforeAll(async () => {
       `CREATE ${head} ${name} ${options ? `WITH (${options})` : ''} AS ${select({ events: 'events', clicks: 'clicks' })}`
     )
   for (const { name } of queries) await caughtUp(cluster, name)
-}, 240_000)
+})
 
 afterAll(async () => {
   context.cluster.close()
@@ -82,18 +82,14 @@ const allTasks = (): number[] => brokers.flatMap((broker) => taskProcesses(clust
 
 const faults = {
   killInsideTransaction: async () => {
-    await until(
-      'a task is frozen inside a transaction',
-      async () => {
-        const pids = allTasks()
-        for (const pid of pids) signalTask(pid, 'SIGSTOP')
-        await wait(50)
-        const isInside = (await openTransactions()).length > 0
-        for (const pid of pids) signalTask(pid, isInside ? 'SIGKILL' : 'SIGCONT')
-        return isInside
-      },
-      120_000
-    )
+    await until('a task is frozen inside a transaction', async () => {
+      const pids = allTasks()
+      for (const pid of pids) signalTask(pid, 'SIGSTOP')
+      await wait(50)
+      const isInside = (await openTransactions()).length > 0
+      for (const pid of pids) signalTask(pid, isInside ? 'SIGKILL' : 'SIGCONT')
+      return isInside
+    })
   },
   killBrokerOfTask: async () => restart((await runningJob()).broker!),
   freezeUntilSuccessorRuns: async () => {
@@ -112,7 +108,7 @@ const faults = {
     }
   },
   killCoordinator: async () => {
-    const id = await until('a transaction is open', async () => (await openTransactions())[0], 120_000)
+    const id = await until('a transaction is open', async () => (await openTransactions())[0])
     const message = { keyType: 1, coordinatorKeys: [id] }
     await restart((await context.cluster.request(FindCoordinatorApi, message)).coordinators[0]!.nodeId)
   },
@@ -153,9 +149,11 @@ test(
     await writeBurst(1500)
     for (const topic of ['events', 'clicks']) await write(context, topic, workload.last())
     for (const { name } of queries) await caughtUp(cluster, name)
-    expect((await jobsOf(cluster)).map(({ state }) => state)).toEqual(queries.map(() => 'running'))
+    await eventually(async () => {
+      expect((await jobsOf(cluster)).map(({ state }) => state)).toEqual(queries.map(() => 'running'))
+    })
   },
-  240_000 + longRounds * 60_000
+  TEST_MS + longRounds * 60_000
 )
 
 async function rejectedBy({ name }: JudgedQuery) {
@@ -191,5 +189,5 @@ test.each(queries)(
     expect(rows.length).toBeGreaterThan(10)
     expect(await eventualRows(cluster, `FROM ${name} WHERE ${final}`, rows)).toEqual(sorted(rows))
   },
-  180_000
+  TEST_MS
 )

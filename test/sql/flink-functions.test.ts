@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { casts, translations } from '../../packages/services/sql/src/flink/functions.ts'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { until } from '../support/until.ts'
 import { comparable, gregorFlink, isThorough, startTestFlink, type TestFlink, valuesOf } from './support/flink.ts'
+import { until } from './support/patience.ts'
 import { sql } from './support/sql.ts'
 import { fillTopic, jsonValues } from './support/topics.ts'
 
@@ -122,7 +122,7 @@ const syntax = [
   beforeAll(async () => {
     ;[cluster, flink] = await Promise.all([startTestCluster({ brokers: 1 }), startTestFlink()])
     await fillTopic(cluster, 'samples', jsonValues(...records))
-  }, 600_000)
+  })
   afterAll(() => Promise.all([cluster.dispose(), flink.dispose()]))
 
   const labelled = (calls: readonly string[], rows: readonly unknown[][]): string[] =>
@@ -149,24 +149,16 @@ const syntax = [
     // Where Gregor rejects a record, Flink returns NULL.
     const { rows } = await sql(cluster, `SELECT id, ${selected(calls.map((call) => `try(${call})`))} FROM samples`)
     await onFlink('scalars', `SELECT id, ${selected(calls)} FROM samples`, [])
-    await until(
-      'Flink has written all rows',
-      async () => (await valuesOf(cluster, 'scalars')).length === records.length,
-      120_000
-    )
+    await until('all rows are written', async () => (await valuesOf(cluster, 'scalars')).length === records.length)
     expect(labelled(calls, await valuesOf(cluster, 'scalars'))).toEqual(labelled(calls, rows))
-  }, 400_000)
+  })
 
   test('aggregates', async () => {
     const calls = translations.filter(({ isAggregate }) => isAggregate).flatMap(callsOf)
     const select = `SELECT id // 4 AS part, ${selected(calls)} FROM samples GROUP BY ALL`
     const { rows } = await sql(cluster, select)
     await onFlink('aggregates', select, ['--key', 'part'])
-    await until(
-      'Flink has written all rows',
-      async () => (await valuesOf(cluster, 'aggregates')).length === rows.length,
-      120_000
-    )
+    await until('all rows are written', async () => (await valuesOf(cluster, 'aggregates')).length === rows.length)
     expect(labelled(calls, await valuesOf(cluster, 'aggregates'))).toEqual(labelled(calls, rows))
-  }, 400_000)
+  })
 })

@@ -3,8 +3,8 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import kafkajs, { type Producer } from 'kafkajs'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { sendByPartition, withAdmin } from '../support/kafka.ts'
-import { until } from '../support/until.ts'
 import { comparable, gregorFlink, isThorough, startTestFlink, type TestFlink, valuesOf } from './support/flink.ts'
+import { TEST_MS, until } from './support/patience.ts'
 import { sql } from './support/sql.ts'
 import { fillTopic, jsonValues, kafkaOf } from './support/topics.ts'
 
@@ -127,7 +127,7 @@ beforeAll(async () => {
   flow = (async () => {
     for (; !stopping.signal.aborted; await pause(200)) await writeTick()
   })()
-}, 600_000)
+})
 
 afterAll(async () => {
   stopping.abort()
@@ -145,13 +145,13 @@ test.each(shapes)(
   async ({ name, kind, select, options, oracle = select }) => {
     counts = true
     await sql(cluster, `CREATE ${kind} ${name} ${options && `WITH (${options})`} AS ${select}`)
-    await until('Gregor has written rows', async () => (await written(name)) > 0, 60_000)
+    await until('Gregor has written rows', async () => (await written(name)) > 0)
 
     const { code, stdout, stderr } = await gregorFlink(cluster, name, '--gateway', flink.gatewayUrl)
     expect([code, code === 0 ? stdout : stderr]).toEqual([0, expect.stringContaining(`now writes ${name}`)])
     expect(await stateOf(name)).toBe('paused')
     const before = await written(name)
-    await until('Flink has written rows', async () => (await flink.checkJobs(), (await written(name)) > before), 60_000)
+    await until('Flink has written rows', async () => (await flink.checkJobs(), (await written(name)) > before))
 
     counts = false
     const end = ticks
@@ -162,11 +162,11 @@ test.each(shapes)(
       await flink.checkJobs(),
       String((actual = comparable(await valuesOf(cluster, name)))) === String(expected)
     )
-    await until('the output is complete', isComplete, 40_000).catch(() => {})
+    await until('the output is complete', isComplete).catch(() => {})
     await flink.cancelJobs()
     expect(actual).toEqual(expected)
   },
-  400_000
+  TEST_MS
 )
 
 test('a query that was handed over is not submitted again', async () => {
@@ -177,7 +177,7 @@ test('a query that was handed over is not submitted again', async () => {
 test('a query whose input has been deleted keeps running on Gregor', async () => {
   await fillTopic(cluster, 'short', jsonValues({ k: 1 }, { k: 2 }))
   await sql(cluster, 'CREATE MATERIALIZED VIEW counted AS SELECT k, count(*) AS n FROM short GROUP BY k')
-  await until('the view is current', async () => (await written('counted')) === 2, 60_000)
+  await until('the view is current', async () => (await written('counted')) === 2)
   await withAdmin(kafkaOf(cluster), async (admin) => {
     await admin.fetchTopicMetadata({ topics: ['short'] })
     await admin.deleteTopicRecords({ topic: 'short', partitions: [{ partition: 0, offset: '1' }] })

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { type AuctionEvent, auctionEvents } from '../../scripts/bench/sql/auction-events.mjs'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
-import { until } from '../support/until.ts'
 import { flinkColumns, type NexmarkQuery, queries } from './nexmark/queries.ts'
 import { comparable, isThorough, startTestFlink, type TestFlink, valuesOf } from './support/flink.ts'
+import { TEST_MS, until } from './support/patience.ts'
 import { sql, trySql } from './support/sql.ts'
 import { fillTopic, produce } from './support/topics.ts'
 
@@ -68,7 +68,7 @@ const withTimes = (rows: readonly (readonly unknown[])[]): unknown[][] =>
     for (let from = EVENTS / 5; from < EVENTS; from += EVENTS / 10)
       for (const topic of topics) await produce(cluster, topic, messagesOf(topic, from, from + EVENTS / 10))
     for (const topic of topics) await produce(cluster, topic, [lastMessageOf(topic)])
-  }, 600_000)
+  })
   afterAll(() => Promise.all([cluster.dispose(), flink.dispose()]))
 
   /** Flink reads the same topics to their ends. It uses batch mode, except for sessions, which that mode lacks. */
@@ -101,10 +101,10 @@ const withTimes = (rows: readonly (readonly unknown[])[]): unknown[][] =>
       let actual: string[] = []
       const hasCaughtUp = async () =>
         String((actual = comparable(withTimes(await valuesOf(cluster, query.name))))) === String(expected)
-      await until(`${query.name} has caught up`, hasCaughtUp, 30_000).catch(() => {})
+      await until(`${query.name} has caught up`, hasCaughtUp).catch(() => {})
       expect(actual).toEqual(expected)
       await sql(cluster, `DROP ${query.kind} ${query.name}`)
     },
-    300_000
+    TEST_MS
   )
 })

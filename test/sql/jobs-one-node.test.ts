@@ -5,6 +5,7 @@ import { run } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
 import { hasExited } from '../support/zombies.ts'
 import { JobClient, pidOf, startClusterWithCounters } from './support/counter-jobs.ts'
+import { eventually } from './support/patience.ts'
 
 let cluster: TestCluster
 let client: JobClient
@@ -58,9 +59,11 @@ test('a job commits when its broker shuts down, and continues after the restart'
 })
 
 test('the commands show and delete a job', async () => {
-  expect(await gregor('jobs list')).toMatch(/^count +counter +paused +1 +\d+ +0 +User:ANONYMOUS$/m)
-  expect(await gregor('jobs describe count')).toMatch(/^state: paused$[^]*^config\.output: numbers$/m)
-  expect(await gregor('doctor')).toContain('0 of 1 job running')
+  await eventually(async () => {
+    expect(await gregor('jobs list')).toMatch(/^count +counter +paused +1 +\d+ +0 +User:ANONYMOUS$/m)
+    expect(await gregor('jobs describe count')).toMatch(/^state: paused$[^]*^config\.output: numbers$/m)
+    expect(await gregor('doctor')).toContain('0 of 1 job running')
+  })
   expect(await gregor('jobs delete count')).toBe('deleted job count; its output topics are kept\n')
   expect(await gregor('jobs resume count')).toContain('Job count does not exist. List the jobs with: gregor jobs list')
 })

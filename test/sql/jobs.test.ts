@@ -5,9 +5,9 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import type { JobStatus } from '@gregor/admin/jobs'
 import { killBroker, type TestCluster } from '../support/cluster.ts'
 import { settingsFor } from '../support/server-with-users.ts'
-import { until } from '../support/until.ts'
 import { hasExited } from '../support/zombies.ts'
 import { JobClient, pidOf, startClusterWithCounters } from './support/counter-jobs.ts'
+import { eventually, until } from './support/patience.ts'
 
 let cluster: TestCluster
 let admin: JobClient
@@ -50,9 +50,11 @@ test('a job without a permission fails, is reported, and runs after the steps of
     owner: 'User:alice',
     error: expect.stringContaining('Write permission on topic numbers')
   })
-  expect((await admin.send('GET /admin/v1/health')).text).toContain('job count has failed')
-  const metrics = await new JobClient(cluster, { broker: failed.broker! }).send('GET /metrics')
-  expect(metrics.text).toContain('gregor_job_failing{name="count"} 1')
+  await eventually(async () => {
+    expect((await admin.send('GET /admin/v1/health')).text).toContain('job count has failed')
+    const metrics = await new JobClient(cluster, { broker: failed.broker! }).send('GET /metrics')
+    expect(metrics.text).toContain('gregor_job_failing{name="count"} 1')
+  })
 
   await admin.ok('POST /admin/v1/acls', acl('alice', 'Write', 'numbers'))
   await until('the restarted job runs', async () => {
@@ -63,12 +65,12 @@ test('a job without a permission fails, is reported, and runs after the steps of
 })
 
 test("the process has a low priority and none of the broker's environment, and every broker shows it", async () => {
-  const status = await admin.until('count', ({ lag }) => lag !== null)
+  const status = await admin.until('count', ({ lag, state }) => lag !== null && state !== 'unknown')
   expect(status).toMatchObject({ state: 'running', details: { environment: 'GREGOR_CLIENT_ID' } })
   expect(status.memoryBytes).toBeGreaterThan(10 << 20)
   expect(getPriority(pidOf(status))).toBe(Math.min(19, getPriority() + 10))
   for (const broker of [2, 3])
-    expect(pidOf(await new JobClient(cluster, { user: 'admin', broker }).status('count'))).toBe(pidOf(status))
+    expect(pidOf(await new JobClient(cluster, { user: 'admin', broker }).untilCommitted('count'))).toBe(pidOf(status))
 })
 
 test('neither the owner nor a user with a wildcard ACL can use the topics of jobs', async () => {

@@ -145,5 +145,5 @@ test(
     await fc.assert(fc.asyncProperty(queries, compare), { numRuns, seed: 23, endOnFailure: true })
     expect(narrowed).toBeGreaterThan(numRuns / 10)
   },
-  3000 * numRuns
+  15_000 * numRuns
 )

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { framePayload } from '@gregor/schemas'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { http, urlOf } from '../support/http.ts'
+import { patientQueries } from './support/patience.ts'
 import { sql, trySql } from './support/sql.ts'
 import { fillTopic, jsonValues, kafkaOf, produce } from './support/topics.ts'
 
@@ -10,7 +11,7 @@ const rows = async (statement: string) => (await sql(cluster, statement)).rows
 const names = async (statement: string) => (await sql(cluster, statement)).columns.map(({ name }) => name)
 
 beforeAll(async () => {
-  cluster = await startTestCluster({ brokers: 1 })
+  cluster = await startTestCluster({ brokers: 1, settings: patientQueries })
   const bids = Array.from({ length: 30_000 }, (_, id) => ({
     partition: id % 3,
     timestamp: String(1_000_000 + id * 1000),

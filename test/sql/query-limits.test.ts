@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { http, openHttp, urlOf } from '../support/http.ts'
 import { withAdmin } from '../support/kafka.ts'
-import { until } from '../support/until.ts'
+import { patientQueries, until } from './support/patience.ts'
 import { queryProcesses } from './support/query-processes.ts'
 import { responseOf, sql, trySql } from './support/sql.ts'
 import { fillTopic, kafkaOf, produce } from './support/topics.ts'
@@ -15,8 +15,11 @@ import { fillTopic, kafkaOf, produce } from './support/topics.ts'
 const MIB = 1024 ** 2
 const RECORDS = 60_000
 const ENDLESS = 'SELECT count(*) FROM range(1000000000000000) WHERE hash(range) = 1'
-/** Broker 1 has the default limits. Broker 2 has enough memory that a sort reaches only its limit on temporary files. */
-const settings = [
+/**
+ * Broker 1 has the default limits, except on time. Broker 2 has enough memory that a sort reaches only its limit on
+ * temporary files.
+ */
+const settings: Record<string, string>[] = [
   {},
   {
     'sql.query.max.bytes': `${8 * MIB}`,
@@ -28,7 +31,7 @@ const settings = [
 let cluster: TestCluster
 
 beforeAll(async () => {
-  cluster = await startTestCluster({ settings: ({ id }) => settings[id - 1]! })
+  cluster = await startTestCluster({ settings: ({ id }) => ({ ...patientQueries, ...settings[id - 1] }) })
   const messages = Array.from({ length: RECORDS }, (_, n) => ({
     partition: n % 3,
     value: JSON.stringify({ n, text: 'x'.repeat(500) })

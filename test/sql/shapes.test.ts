@@ -2,6 +2,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import type { ClientContext } from '@gregor/client'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { admin, caughtUp, clientContext, eventualRows, sorted, type TestRecord, write } from './support/continuous.ts'
+import { patientQueries } from './support/patience.ts'
 import { sql } from './support/sql.ts'
 import { fillTopic } from './support/topics.ts'
 
@@ -9,9 +10,9 @@ let cluster: TestCluster
 let context: ClientContext
 
 beforeAll(async () => {
-  cluster = await startTestCluster({ brokers: 1 })
+  cluster = await startTestCluster({ brokers: 1, settings: patientQueries })
   context = clientContext(cluster)
-}, 90_000)
+})
 
 afterAll(async () => {
   context.cluster.close()
@@ -56,4 +57,4 @@ test('queries that hold rows back survive a restart, and end equal to the same q
     expect(rows.length).toBeGreaterThan(30)
     expect(await eventualRows(cluster, `FROM ${name}`, rows)).toEqual(sorted(rows))
   }
-}, 240_000)
+})

@@ -9,7 +9,7 @@ export interface RawRecord {
 /** Collects the committed records of existing topics with an independent client, without parsing their numbers. */
 export async function followTopics(bootstrap: string, topics: readonly string[]) {
   const records = new Map(topics.map((topic) => [topic, [] as RawRecord[]]))
-  const kafka = new Kafka({ brokers: bootstrap.split(','), logLevel: logLevel.NOTHING })
+  const kafka = new Kafka({ brokers: bootstrap.split(','), logLevel: logLevel.NOTHING, connectionTimeout: 30_000 })
   const consumer = kafka.consumer({ groupId: `follow-${topics[0]}`, maxWaitTimeInMs: 100 })
   const lastOffsets = new Map<string, number>()
   await consumer.subscribe({ topics: [...topics], fromBeginning: true })

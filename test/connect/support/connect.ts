@@ -1,10 +1,7 @@
 import type { ConnectorInfo, ConnectorStatus, ConnectState } from '@gregor/admin/connect'
+import { until } from '../../sql/support/patience.ts'
 import type { TestCluster } from '../../support/cluster.ts'
 import { http, type HttpOptions, type HttpReply, urlOf } from '../../support/http.ts'
-import { until } from '../../support/until.ts'
-
-/** Connectors run at a low priority, so they can be very slow on a busy machine. This timeout only detects hangs. */
-const WAIT_MS = 60_000
 
 export interface TextRecord {
   readonly partition: number
@@ -48,7 +45,7 @@ export class ConnectClient {
       last = await this.status(name)
       return (typeof wanted === 'string' ? last.connector.state === wanted : wanted(last)) ? last : undefined
     }
-    return until(`connector ${name} reaches its state`, reached, WAIT_MS).catch((cause: unknown) => {
+    return until(`connector ${name} reaches its state`, reached).catch((cause: unknown) => {
       throw new Error(`${(cause as Error).message}: ${JSON.stringify(last)}`, { cause })
     })
   }
@@ -77,7 +74,7 @@ export class ConnectClient {
       const records = await this.read(topic)
       return records.length >= count ? records : undefined
     }
-    return until(`${topic} has ${count} records`, enough, WAIT_MS)
+    return until(`${topic} has ${count} records`, enough)
   }
 }
 

@@ -1,3 +1,4 @@
+import { until } from '../../sql/support/patience.ts'
 import type { IssuedCertificate } from '../../support/certificates.ts'
 import { startMariaDb } from './mariadb.ts'
 import { startTestPostgres } from './postgres.ts'
@@ -67,7 +68,12 @@ export async function startPostgresDatabase(): Promise<TestDatabase> {
     query,
     setReadOnly: async (isReadOnly) => {
       await query(`ALTER SYSTEM SET default_transaction_read_only = ${isReadOnly}`)
-      await query('SELECT pg_reload_conf(), pg_sleep(0.1)')
+      await query('SELECT pg_reload_conf()')
+      // The server signals its existing sessions before it starts a new one with the new setting.
+      await until('the server has reloaded its settings', async () => {
+        const [row] = await server.query('SHOW default_transaction_read_only')
+        return row!['default_transaction_read_only'] === (isReadOnly ? 'on' : 'off')
+      })
     },
     restart: () =>
       server

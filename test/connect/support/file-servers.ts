@@ -4,9 +4,9 @@ import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSy
 import { connect } from 'node:net'
 import { tmpdir, userInfo } from 'node:os'
 import { join } from 'node:path'
+import { until } from '../../sql/support/patience.ts'
 import { CertificateAuthority } from '../../support/certificates.ts'
 import { freePortRange } from '../../support/ports.ts'
-import { until } from '../../support/until.ts'
 
 export const transports = ['local', 'sftp', 'ftp', 'ftps', 'ftps-implicit'] as const
 export type TransportName = (typeof transports)[number]

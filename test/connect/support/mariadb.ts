@@ -5,8 +5,8 @@ import { tmpdir, userInfo } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { type Connection, createConnection } from 'mysql2/promise'
+import { until } from '../../sql/support/patience.ts'
 import { freePorts } from '../../support/ports.ts'
-import { until } from '../../support/until.ts'
 
 export interface TestMariaDb {
   readonly port: number

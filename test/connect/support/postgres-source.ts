@@ -2,7 +2,7 @@ import { postgresPlugins } from '../../../packages/services/connect/src/connecto
 import { postgresSource } from '../../../packages/services/connect/src/connectors/postgres/source.ts'
 import type { ConnectRecord, SourceBatch, SourceOffset } from '../../../packages/services/connect/src/kit/index.ts'
 import { plainJson } from '../../../packages/services/connect/src/values/index.ts'
-import { until } from '../../support/until.ts'
+import { until } from '../../sql/support/patience.ts'
 import { type ContextOptions, type TestContext, testContext } from './context.ts'
 import type { TestPostgres } from './postgres.ts'
 

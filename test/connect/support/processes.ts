@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { signalTask, taskProcesses } from '../../sql/support/continuous.ts'
+import { until } from '../../sql/support/patience.ts'
 import type { TestCluster } from '../../support/cluster.ts'
-import { until } from '../../support/until.ts'
 
 /** Waits until a broker of the test's cluster runs the connector, and returns the id of that process. */
 export function connectorProcess(cluster: TestCluster, name: string, broker = 1): Promise<number> {
@@ -12,11 +12,7 @@ export function connectorProcess(cluster: TestCluster, name: string, broker = 1)
       return false
     }
   }
-  return until(
-    `${name} has a process`,
-    () => taskProcesses(cluster, broker, 'connector-process').find(runsConnector),
-    90_000
-  )
+  return until(`${name} has a process`, () => taskProcesses(cluster, broker, 'connector-process').find(runsConnector))
 }
 
 export async function killConnector(cluster: TestCluster, name: string): Promise<void> {
@@ -35,5 +31,5 @@ export async function killWhen(pid: number, what: string, isWanted: () => Promis
     }
     return signal === 'SIGKILL'
   }
-  await until(what, attempt, 120_000)
+  await until(what, attempt)
 }

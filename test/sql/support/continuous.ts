@@ -3,7 +3,7 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { type ClientContext, Cluster, dialWith, parseBootstrap, Producer, type SaslLogin } from '@gregor/client'
 import type { TestCluster } from '../../support/cluster.ts'
 import { http, type HttpOptions, urlOf } from '../../support/http.ts'
-import { until } from '../../support/until.ts'
+import { until } from './patience.ts'
 import { sql, type SqlOptions } from './sql.ts'
 
 export interface Job {
@@ -83,7 +83,7 @@ export async function untilJob(
     last = (await jobsOf(cluster, options).catch(() => [])).find((job) => job.name === name)
     return last !== undefined && condition(last) ? last : undefined
   }
-  return until(`${name} has the expected status`, check, 90_000).catch((cause: unknown) => {
+  return until(`${name} has the expected status`, check).catch((cause: unknown) => {
     throw new Error(`${name} did not reach the expected status: ${JSON.stringify({ ...last, config: undefined })}`, {
       cause
     })
@@ -106,7 +106,7 @@ export async function eventualRows(
   let rows: string[] = []
   const isExpected = async () =>
     (rows = sorted((await sql(cluster, select, options)).rows)).join() === sorted(expected).join()
-  await until('the rows are as expected', isExpected, 120_000).catch((error: Error) => {
+  await until('the rows are as expected', isExpected).catch((error: Error) => {
     if (!error.message.startsWith('gave up')) throw error
   })
   return rows

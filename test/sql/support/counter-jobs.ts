@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { startTestCluster, type TestCluster, type TestClusterOptions } from '../../support/cluster.ts'
 import { http, type HttpOptions, type HttpReply, urlOf } from '../../support/http.ts'
 import { repository } from '../../support/sources.ts'
-import { until } from '../../support/until.ts'
+import { until } from './patience.ts'
 
 /** The brokers run the unbundled code, into which a job kind can be inserted. */
 export function startClusterWithCounters(options: TestClusterOptions): Promise<TestCluster> {
@@ -42,7 +42,7 @@ export class JobClient {
   async until(job: string, isReached: (status: JobStatus) => boolean): Promise<JobStatus> {
     let last: JobStatus | undefined
     const reached = async () => (isReached((last = await this.status(job))) ? last : undefined)
-    return until(`job ${job} reaches its state`, reached, 60_000).catch((cause: unknown) => {
+    return until(`job ${job} reaches its state`, reached).catch((cause: unknown) => {
       throw new Error(`${(cause as Error).message}: ${JSON.stringify(last)}`, { cause })
     })
   }
