@@ -88,8 +88,12 @@ export const raftReplicationMutants: readonly Mutant[] = [
     in: 'broadcastHeartbeat',
     find: 'const commit = Math.min(progress.match, core.log.committed);',
     replace: 'const commit = core.log.committed;',
-    breaks: "A heartbeat lets a follower commit entries that are not known to match the leader's.",
-    violates: ['R4', 'R5']
+    breaks: "A heartbeat tells a follower to commit entries that are not known to match the leader's.",
+    violates: ['R4', 'R5'],
+    outside: {
+      suite: 'packages/shared/raft-ts/test/scenarios.test.ts',
+      why: "A follower also checks that its last entry has the leader's term, so it commits no wrong entry."
+    }
   },
   {
     name: 'raft-overwritten-write-acknowledged',
