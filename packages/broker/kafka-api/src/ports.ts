@@ -137,6 +137,7 @@ export interface LogDirDescription {
   readonly failure: Error | undefined
   /** Undefined when the operating system does not report it. */
   readonly freeBytes: number | undefined
+  readonly usedBytes: number | undefined
   readonly totalBytes: number | undefined
   readonly logs: readonly {
     readonly identity: { readonly topic: string; readonly partition: PartitionIndex }

@@ -425,7 +425,8 @@ class FileLogManager implements LogManager {
     const isCordoned = this.#placement.isCordoned(path)
     if (dir !== undefined) return { ...(await dir.describe()), futures: this.#moves.futuresIn(dir), isCordoned }
     const failure = this.#context.watch.failureOf(path)
-    return { path, failure, freeBytes: undefined, totalBytes: undefined, logs: [], futures: [], isCordoned }
+    const unknownSpace = { freeBytes: undefined, usedBytes: undefined, totalBytes: undefined }
+    return { path, failure, ...unknownSpace, logs: [], futures: [], isCordoned }
   }
 }
 

@@ -282,6 +282,7 @@ export interface LogDirDescription {
   readonly failure: Error | undefined
   /** Undefined if the disk does not respond or the dir is offline. */
   readonly freeBytes: number | undefined
+  readonly usedBytes: number | undefined
   readonly totalBytes: number | undefined
   readonly logs: readonly PartitionLog[]
   /** The logs that are being moved here from other log dirs. */

@@ -436,3 +436,11 @@ describe('when a missing log dir comes back', () => {
     expect(await logs.open(recreated, smallLog)).toMatchObject({ logEndOffset: 0 })
   })
 })
+
+test('a log dir without any free space still reports the size of its disk', async () => {
+  const disk = memoryFileSystem()
+  const logs = await openLogs(disk)
+  disk.room = () => 0
+  disk.diskSize = async () => ({ totalBytes: 100, usedBytes: 95 })
+  expect(await logs.describeDirs()).toMatchObject([{ freeBytes: 0, usedBytes: 95, totalBytes: 100 }])
+})

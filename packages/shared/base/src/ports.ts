@@ -94,6 +94,9 @@ export interface FileSystem {
   syncDirectory(path: string): Promise<void>
   /** Returns the number of free bytes on the disk that contains `path`. */
   freeBytes(path: string): Promise<number>
-  /** Returns the total size of the disk that contains `path`. */
-  totalBytes(path: string): Promise<number>
+  /**
+   * Returns the size of the disk that contains `path`, and how much of it holds files. Blocks that the file system
+   * reserves are part of the total, but are neither used nor free.
+   */
+  diskSize(path: string): Promise<{ readonly totalBytes: number; readonly usedBytes: number }>
 }

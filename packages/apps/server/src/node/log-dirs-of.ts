@@ -29,9 +29,10 @@ export async function logDirsOf(
     return offsets && bytesToCopy(bytes, offsets)
   }
   const working = results.filter(({ errorCode }) => errorCode === ErrorCode.NONE)
-  return working.map(({ totalBytes, usableBytes, topics }) => ({
+  return working.map(({ totalBytes, usableBytes, usedBytes, topics }) => ({
     totalBytes,
     usableBytes,
+    usedBytes,
     replicas: topics.flatMap(({ name: topic, partitions }) =>
       partitions
         .filter(({ isFutureKey }) => !isFutureKey)

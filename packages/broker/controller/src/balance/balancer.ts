@@ -61,6 +61,8 @@ export class Balancer {
   readonly #ledger: MoveLedger
   readonly #sinceMs: number
   #reportedMs = Number.NEGATIVE_INFINITY
+  /** The brokers for which a request for a report has ended, whether it succeeded or not. */
+  readonly #asked = new Set<BrokerId>()
   /** Planned moves that are waiting for other moves to finish. */
   #waiting: readonly Move[] = []
   /** Whether the cluster has changed in a way that invalidates the last plan. */
@@ -307,15 +309,21 @@ export class Balancer {
     return accepted
   }
 
-  /** Requests the replica sizes from all live brokers, unless the last reports are recent enough. */
+  /**
+   * Requests the replica sizes from all live brokers. If the last reports are recent enough, it asks only the brokers
+   * that have joined since, so that no plan ignores the size of a new broker's disk.
+   */
   async #collectReports(ageMaxMs: number): Promise<void> {
     const { clock, logDirsOf, logger } = this.#options
-    if (clock.monotonicMs() - this.#reportedMs < ageMaxMs) return
-    this.#reportedMs = clock.monotonicMs()
+    const isDue = clock.monotonicMs() - this.#reportedMs >= ageMaxMs
+    if (isDue) this.#reportedMs = clock.monotonicMs()
+    const brokers = [...this.#image.brokers.values()].filter(
+      ({ id, fenced }) => !fenced && (isDue || !this.#asked.has(id))
+    )
+    if (brokers.length === 0) return
     this.#isStale = true
-    const live = [...this.#image.brokers.values()].filter(({ fenced }) => !fenced)
     await Promise.all(
-      live.map(async ({ id }) => {
+      brokers.map(async ({ id }) => {
         try {
           const dirs = await logDirsOf(id)
           const leads = (topic: string, partition: number): boolean =>
@@ -324,6 +332,7 @@ export class Balancer {
         } catch (error) {
           logger.debug({ broker: id, error }, 'A broker did not report its replica sizes')
         }
+        this.#asked.add(id)
       })
     )
   }

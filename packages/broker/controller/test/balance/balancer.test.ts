@@ -17,12 +17,16 @@ afterEach(() => cluster.stop())
  * Starts brokers 1 to 3 and a topic with two replicas per partition. The partitions are large enough that only a few
  * move at a time.
  */
-async function start(entries: Readonly<Record<string, string>> = {}): Promise<void> {
+async function start(
+  entries: Readonly<Record<string, string>> = {},
+  usedBytes: Readonly<Record<number, number>> = {}
+): Promise<void> {
   cluster = new TestCluster([1, 2, 3], entries)
   cluster.logDirsOf = (broker) => [
     {
       totalBytes: 1e12,
-      usableBytes: 1e12,
+      usableBytes: 1e12 - (usedBytes[broker] ?? 0),
+      usedBytes: usedBytes[broker] ?? 0,
       replicas: partitions()
         .filter(({ replicas }) => replicas.includes(BrokerId(broker)))
         .map(({ partition }) => ({ topic: 't', partition, bytes: 100 * MiB }))
@@ -125,6 +129,14 @@ describe('a new broker', () => {
     expect(most).toBeLessThanOrEqual(2)
     expect([1, 2, 3, 4].map(replicasOn).every((count) => count >= 11 && count <= 13)).toBe(true)
     expect(await report()).toMatchObject({ state: 'balanced', moves: [] })
+  })
+
+  test('is left out of the first plan after it joins if its disk is nearly full', async () => {
+    await start({}, { 4: 9e11 })
+    await report()
+    await cluster.add(4)
+    await cluster.untilReady()
+    expect(await report()).toMatchObject({ moves: [] })
   })
 
   test('gregor.balance.enable: a new broker gets no replicas if balancing is disabled', async () => {

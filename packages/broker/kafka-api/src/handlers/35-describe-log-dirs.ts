@@ -8,6 +8,7 @@ import {
 import type { LogDirDescription } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
 import type { PortsOf } from '../requests/handler-ports.ts'
+import { brokerConnection } from '../requests/request-context.ts'
 
 /** Used when the operating system does not report a size. */
 const UNKNOWN_BYTES = -1
@@ -24,6 +25,7 @@ const ERROR_VERSION = 3
  * - An offline log dir is listed with KAFKA_STORAGE_ERROR and no partitions.
  * - A replica that is moving to another log dir is listed in both. In the destination it is listed as a future replica,
  *   along with the number of offsets that remain to be copied.
+ * - A response to another broker also has the used bytes of each disk, which the balancer needs.
  *
  * Version notes:
  * - v2: flexible; v3: top-level error
@@ -31,11 +33,15 @@ const ERROR_VERSION = 3
  * - v5: whether the log dir is cordoned (KIP-1066)
  */
 export const describeLogDirsHandler = serve(DescribeLogDirsApi, (ports: PortsOf<'logDirs'>) => ({
-  handle: async (request) => {
+  handle: async (request, { connection }) => {
     const wanted = filterOf(request)
+    const dirs = await ports.logDirs.describeDirs()
     return {
       errorCode: ErrorCode.NONE,
-      results: (await ports.logDirs.describeDirs()).map((dir) => describe(dir, wanted))
+      results: dirs.map((dir) => ({
+        ...describe(dir, wanted),
+        usedBytes: connection === brokerConnection ? knownBytes(dir.usedBytes) : UNKNOWN_BYTES
+      }))
     }
   },
   failed: ({ errorCode }, _request, { apiVersion }) => {
@@ -45,6 +51,9 @@ export const describeLogDirsHandler = serve(DescribeLogDirsApi, (ports: PortsOf<
   },
   errorCodes: ({ errorCode, results }) => [errorCode, ...results.map((result) => result.errorCode)]
 }))
+
+const knownBytes = (bytes: number | undefined): number =>
+  bytes !== undefined && Number.isSafeInteger(bytes) ? bytes : UNKNOWN_BYTES
 
 type Filter = (topic: string, partition: number) => boolean
 
@@ -78,8 +87,8 @@ function describe(dir: LogDirDescription, wanted: Filter): DescribeLogDirsResult
     errorCode: ErrorCode.NONE,
     logDir: path,
     topics: Array.from(topics, ([name, partitions]) => ({ name, partitions })),
-    totalBytes: Number.isSafeInteger(totalBytes) ? totalBytes : UNKNOWN_BYTES,
-    usableBytes: Number.isSafeInteger(freeBytes) ? freeBytes : UNKNOWN_BYTES,
+    totalBytes: knownBytes(totalBytes),
+    usableBytes: knownBytes(freeBytes),
     isCordoned
   }
 }

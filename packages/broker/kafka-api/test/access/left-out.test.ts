@@ -195,7 +195,16 @@ test('transaction responses omit unauthorized transactions and topics', async ()
 test('DescribeLogDirs returns an empty list to an unauthorized client if the version has no top-level error code', async () => {
   const harness = await withOrders()
   harness.logDirs = [
-    { path: '/data', failure: undefined, freeBytes: 1, totalBytes: 2, isCordoned: false, logs: [], futures: [] }
+    {
+      path: '/data',
+      failure: undefined,
+      freeBytes: 1,
+      usedBytes: 1,
+      totalBytes: 2,
+      isCordoned: false,
+      logs: [],
+      futures: []
+    }
   ]
   const ask = (version: number) => harness.call(DescribeLogDirsApi, version, { topics: null })
   expect(await ask(1)).toMatchObject({ errorCode: 0, results: [] })

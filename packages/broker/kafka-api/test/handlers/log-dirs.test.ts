@@ -13,6 +13,7 @@ function log(topic: string, partition: number, sizeBytes: number) {
 const nothing = {
   failure: undefined,
   freeBytes: Infinity,
+  usedBytes: Infinity,
   totalBytes: Infinity,
   logs: [],
   futures: [],
@@ -27,6 +28,7 @@ describe('DescribeLogDirs', () => {
         path: '/a',
         failure: undefined,
         freeBytes: 1000,
+        usedBytes: 1850,
         totalBytes: 3000,
         logs: [log('orders', 0, 10), log('orders', 2, 30), log('x', 0, 5)],
         futures: [],
@@ -63,6 +65,7 @@ describe('DescribeLogDirs', () => {
         ],
         totalBytes: 3000,
         usableBytes: 1000,
+        usedBytes: -1,
         isCordoned: false
       },
       { errorCode: ErrorCode.KAFKA_STORAGE_ERROR, logDir: '/b', topics: [], usableBytes: -1 },

@@ -446,8 +446,10 @@ export class LogDir implements LogHost {
   async describe(): Promise<Omit<LogDirDescription, 'futures' | 'isCordoned'>> {
     const { fileSystem, scheduler } = this.#context.services
     const freeBytes = await withinMs(scheduler, DESCRIBE_MS, fileSystem.freeBytes(this.path))
-    const totalBytes = freeBytes && (await withinMs(scheduler, DESCRIBE_MS, fileSystem.totalBytes(this.path)))
-    return { path: this.path, failure: this.failure, freeBytes, totalBytes, logs: this.logs }
+    const size =
+      freeBytes === undefined ? undefined : await withinMs(scheduler, DESCRIBE_MS, fileSystem.diskSize(this.path))
+    const { path, failure, logs } = this
+    return { path, failure, freeBytes, usedBytes: size?.usedBytes, totalBytes: size?.totalBytes, logs }
   }
 
   /** Called after a disk failure. Immediately marks all logs as failed, and nothing more is written. */

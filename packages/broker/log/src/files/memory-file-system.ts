@@ -199,9 +199,9 @@ class SimulatedDisk implements MemoryFileSystem {
     return this.room()
   }
 
-  async totalBytes(path: string): Promise<number> {
+  async diskSize(path: string): ReturnType<FileSystem['diskSize']> {
     await this.#begin('look', path)
-    return Infinity
+    return { totalBytes: Infinity, usedBytes: Infinity }
   }
 
   async syncDirectory(path: string): Promise<void> {

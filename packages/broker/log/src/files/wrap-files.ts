@@ -34,7 +34,7 @@ export function wrapFileSystem(inner: FileSystem, wrapper: OperationWrapper): Fi
     stat: (path) => wrapper({ kind: 'look', path }, () => inner.stat(path)),
     syncDirectory: (path) => wrapper({ kind: 'sync', path }, () => inner.syncDirectory(path)),
     freeBytes: (path) => wrapper({ kind: 'look', path }, () => inner.freeBytes(path)),
-    totalBytes: (path) => wrapper({ kind: 'look', path }, () => inner.totalBytes(path))
+    diskSize: (path) => wrapper({ kind: 'look', path }, () => inner.diskSize(path))
   }
 }
 

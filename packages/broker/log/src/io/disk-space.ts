@@ -6,6 +6,8 @@ interface BlockCounts {
   /** The unit of the block counts. Older versions of Node do not report it (nodejs/node#62277). */
   readonly frsize?: number
   readonly blocks: number
+  /** Includes the blocks that the file system reserves, which `bavail` excludes. */
+  readonly bfree: number
   readonly bavail: number
 }
 
@@ -18,12 +20,12 @@ const knownUnits = new Map<string, Promise<number | undefined>>()
 export async function diskSpace(
   path: string,
   readCounts: (path: string) => Promise<BlockCounts> = statfs
-): Promise<{ readonly freeBytes: number; readonly totalBytes: number }> {
-  const { bsize, frsize, blocks, bavail } = await readCounts(path)
+): Promise<{ readonly freeBytes: number; readonly usedBytes: number; readonly totalBytes: number }> {
+  const { bsize, frsize, blocks, bfree, bavail } = await readCounts(path)
   const isAmbiguous = !frsize && bsize > PAGE_BYTES && process.platform === 'linux'
   if (isAmbiguous && !knownUnits.has(path)) knownUnits.set(path, queryUnit(path))
   const unit = (isAmbiguous ? await knownUnits.get(path) : frsize) || bsize
-  return { freeBytes: bavail * unit, totalBytes: blocks * unit }
+  return { freeBytes: bavail * unit, usedBytes: (blocks - bfree) * unit, totalBytes: blocks * unit }
 }
 
 /** Returns undefined if there is no `stat` command. The GNU and BusyBox versions both accept these options. */

@@ -72,7 +72,7 @@ export const nodeFileSystem: FileSystem = {
 
   freeBytes: async (path) => (await diskSpace(path)).freeBytes,
 
-  totalBytes: async (path) => (await diskSpace(path)).totalBytes,
+  diskSize: (path) => diskSpace(path),
 
   async list(path) {
     return (await fsPromises.readdir(path)).sort()

@@ -17,7 +17,7 @@ describe('nodeFileSystem', () => {
   test('reports the free disk space', async () => {
     const { bavail, blocks, bsize } = await statfs(directory)
     const freeBytes = await nodeFileSystem.freeBytes(directory)
-    expect(await nodeFileSystem.totalBytes(directory)).toBe(blocks * bsize)
+    expect((await nodeFileSystem.diskSize(directory)).totalBytes).toBe(blocks * bsize)
     // Other processes write to the same disk concurrently.
     expect(Math.abs(freeBytes - bavail * bsize)).toBeLessThan(1 << 30)
     expect(freeBytes).toBeGreaterThan(0)

@@ -213,9 +213,9 @@ class Recorder implements RecordingDisk {
     return Infinity
   }
 
-  async totalBytes(): Promise<number> {
+  async diskSize(): ReturnType<FileSystem['diskSize']> {
     await this.#turn()
-    return Infinity
+    return { totalBytes: Infinity, usedBytes: Infinity }
   }
 
   #handle(node: number): FileHandle {

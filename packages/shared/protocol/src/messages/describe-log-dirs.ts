@@ -41,6 +41,8 @@ export interface DescribeLogDirsResult {
   readonly usableBytes: number
   /** v5 */
   readonly isCordoned: boolean
+  /** v4+, tag 10000 */
+  readonly usedBytes: number
 }
 
 export interface DescribeLogDirsResultInput {
@@ -50,6 +52,7 @@ export interface DescribeLogDirsResultInput {
   readonly totalBytes?: number | undefined
   readonly usableBytes?: number | undefined
   readonly isCordoned?: boolean | undefined
+  readonly usedBytes?: number | undefined
 }
 
 export interface DescribeLogDirsTopic {
@@ -151,8 +154,25 @@ export function decodeDescribeLogDirsResult(reader: Reader, version: number): De
   const totalBytes: number = version >= 4 ? reader.int64() : -1
   const usableBytes: number = version >= 4 ? reader.int64() : -1
   const isCordoned: boolean = version >= 5 ? reader.bool() : false
-  if (flexible) reader.skipTaggedFields()
-  return { errorCode, logDir, topics, totalBytes, usableBytes, isCordoned }
+  let usedBytes: number = -1
+  if (flexible) for (let left = reader.taggedFieldCount(), tag = -1; left > 0; left--) {
+    tag = reader.tag(tag)
+    const end = reader.taggedFieldEnd()
+    switch (tag) {
+      case 10000: {
+        if (!(version >= 4)) {
+          reader.skipTaggedField(end)
+          break
+        }
+        usedBytes = reader.int64()
+        reader.finishTaggedField(end)
+        break
+      }
+      default:
+        reader.skipTaggedField(end)
+    }
+  }
+  return { errorCode, logDir, topics, totalBytes, usableBytes, isCordoned, usedBytes }
 }
 
 export function encodeDescribeLogDirsResult(writer: Writer, message: DescribeLogDirsResultInput, version: number): void {
@@ -178,7 +198,16 @@ export function encodeDescribeLogDirsResult(writer: Writer, message: DescribeLog
   if (version >= 5) {
     writer.bool(isCordoned)
   }
-  if (flexible) writer.uvarint(0)
+  const usedBytes = message.usedBytes ?? -1
+  if (flexible) {
+    const hasUsedBytes = version >= 4 && usedBytes !== -1
+    writer.uvarint((hasUsedBytes ? 1 : 0))
+    if (hasUsedBytes) {
+      const start = writer.beginTaggedField(10000)
+      writer.int64(usedBytes)
+      writer.finishTaggedField(start)
+    }
+  }
 }
 
 export function decodeDescribeLogDirsTopic(reader: Reader, version: number): DescribeLogDirsTopic {

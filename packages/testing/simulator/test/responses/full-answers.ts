@@ -299,8 +299,8 @@ export const questions: Readonly<Record<string, Question>> = {
   },
   DescribeLogDirs: {
     ask: () => ({ topics: null }),
-    // Simulated disks have no size limit, and none is cordoned.
-    empty: ['results.totalBytes', 'results.usableBytes', 'results.isCordoned']
+    // Simulated disks have no size limit, and none is cordoned. Only brokers receive the used bytes.
+    empty: ['results.totalBytes', 'results.usableBytes', 'results.isCordoned', 'results.usedBytes']
   },
   CreatePartitions: { ask: () => ({ topics: [{ name, count: 6, assignments: null }], timeoutMs, validateOnly: true }) },
   CreateDelegationToken: {

@@ -6,6 +6,8 @@ export interface ReportedDir {
   /** Negative if unknown. */
   readonly totalBytes: number
   readonly usableBytes: number
+  /** Negative if unknown. Brokers of earlier releases do not report it. */
+  readonly usedBytes: number
   readonly replicas: Iterable<{ readonly topic: string; readonly partition: number } & ReplicaSize>
 }
 
@@ -84,16 +86,18 @@ export class ReplicaLoads {
 
 const unknownVolumes: Volumes = { diskBytes: undefined, usedBytes: undefined }
 
-/** Log dirs with identical totals are assumed to be on the same volume. */
+/**
+ * Measures usage as `df` does: blocks that the file system reserves count neither as used nor as part of the disk. Log
+ * dirs with identical totals are assumed to be on the same volume.
+ */
 function volumesOf(dirs: readonly ReportedDir[]): Volumes {
-  const volumes = new Map(
-    dirs.map(({ totalBytes, usableBytes }) => [`${totalBytes} ${usableBytes}`, { totalBytes, usableBytes }])
-  )
+  const volumes = new Map(dirs.map((dir) => [`${dir.totalBytes} ${dir.usableBytes}`, dir]))
   let [diskBytes, usedBytes] = [0, 0]
-  for (const { totalBytes, usableBytes } of volumes.values()) {
-    if (totalBytes < 0 || usableBytes < 0) return unknownVolumes
-    diskBytes += totalBytes
-    usedBytes += totalBytes - usableBytes
+  for (const volume of volumes.values()) {
+    if (volume.totalBytes < 0 || volume.usableBytes < 0) return unknownVolumes
+    const used = volume.usedBytes < 0 ? volume.totalBytes - volume.usableBytes : volume.usedBytes
+    diskBytes += used + volume.usableBytes
+    usedBytes += used
   }
   return diskBytes === 0 ? unknownVolumes : { diskBytes, usedBytes }
 }

@@ -1,4 +1,4 @@
-import { api, array, bool, int16, int32, int64, string, struct } from '../schema.ts'
+import { api, array, bool, FIRST_OWN_TAG, int16, int32, int64, string, struct } from '../schema.ts'
 
 /** Describes a broker's log directories and their replicas. Version 5 reports cordoned directories (KIP-1066). */
 export const describeLogDirs = api({
@@ -42,7 +42,9 @@ export const describeLogDirs = api({
         ),
         int64('totalBytes', '4+', { default: -1, ignorable: true }),
         int64('usableBytes', '4+', { default: -1, ignorable: true }),
-        bool('isCordoned', '5+', { default: false, ignorable: true })
+        bool('isCordoned', '5+', { default: false, ignorable: true }),
+        // Only brokers receive this field. It excludes reserved blocks, which totalBytes minus usableBytes includes.
+        int64('usedBytes', '4+', { tag: FIRST_OWN_TAG, default: -1, ignorable: true })
       ])
     )
   ]
