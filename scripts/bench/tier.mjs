@@ -28,7 +28,7 @@ const specs = { localStart: -4, lastTiered: -5 }
  * Also measures how fast one consumer reads sequentially from disk and from the bucket.
  */
 export async function runTier({ profileDirectory }) {
-  execFileSync(fileURLToPath(new URL('../install-seaweedfs.sh', import.meta.url)), { stdio: 'inherit' })
+  execFileSync(fileURLToPath(new URL('../install/seaweedfs.sh', import.meta.url)), { stdio: 'inherit' })
   const store = await startSeaweed(freePorts)
   const lines = []
   const cluster = await startCluster({
