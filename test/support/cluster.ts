@@ -1,6 +1,7 @@
 import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import {
   type LocalBrokerLayout,
   type LocalCluster,
@@ -11,6 +12,8 @@ import {
 import { freePorts } from './ports.ts'
 import { withoutExtraCertificates } from './run.ts'
 import { SecuredCluster } from './secured-cluster.ts'
+
+const spaciousDisk = fileURLToPath(new URL('spacious-disk.cjs', import.meta.url))
 
 /** A cluster of real broker processes with its own directory and ports. */
 export interface TestCluster extends LocalCluster {
@@ -56,6 +59,7 @@ export async function startTestCluster(options: TestClusterOptions = {}): Promis
     }))
   }
   const environment = await options.prepare?.(layout)
+  const nodeOptions = environment?.['NODE_OPTIONS'] ?? process.env['NODE_OPTIONS'] ?? ''
   const security = options.secured === true ? new SecuredCluster() : undefined
   await security?.open(layout)
   const { settings, commandOf, later = [] } = options
@@ -68,7 +72,11 @@ export async function startTestCluster(options: TestClusterOptions = {}): Promis
       ...(typeof settings === 'function' ? settings(broker) : settings),
       ...security?.settings(broker)
     }),
-    environment: { ...withoutExtraCertificates, ...environment },
+    environment: {
+      ...withoutExtraCertificates,
+      ...environment,
+      NODE_OPTIONS: `--require ${JSON.stringify(spaciousDisk)} ${nodeOptions}`.trim()
+    },
     ...(commandOf === undefined ? {} : { commandOf }),
     onLine: (broker, line) => output.push({ broker, line })
   })
