@@ -162,6 +162,9 @@ describe('promtool', () => {
 })
 
 describe('a healthy cluster', () => {
+  // The later tests only wait for alerts, which do not depend on the amount of traffic.
+  afterAll(() => load.slowDown())
+
   test('every query in every dashboard returns data', async () => {
     const all = await panelQueries(prometheus)
     const queries = all.filter(({ expression }) => !onlySecured.test(expression))

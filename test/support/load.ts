@@ -15,6 +15,8 @@ export interface Load {
   readonly pauseMs: number
   /** Sends that failed despite the client's retries. */
   readonly failures: readonly string[]
+  /** Makes each writer pause between its batches from now on, which saves CPU time while a test only waits. */
+  slowDown(): void
   /** Stops the writers. The readers continue. */
   stopWriting(): Promise<void>
   stop(): Promise<void>
@@ -22,6 +24,7 @@ export interface Load {
 
 const batchSize = 10
 const partitions = 6
+const SLOW_PAUSE_MS = 100
 
 /**
  * Starts three idempotent writers, plus readers for all partitions. Each writer has its own keys and keeps one batch in
@@ -35,7 +38,7 @@ export function startLoad(kafka: Kafka, layout: Parameters<typeof startTailReade
   const acknowledged = new Map<string, true>()
   const sent: string[] = []
   const failures: string[] = []
-  const life = { running: true, acknowledgedMs: performance.now(), pauseMs: 0 }
+  const life = { running: true, isSlow: false, acknowledgedMs: performance.now(), pauseMs: 0 }
 
   async function write(writer: number): Promise<void> {
     const producer = kafka.producer({
@@ -62,6 +65,7 @@ export function startLoad(kafka: Kafka, layout: Parameters<typeof startTailReade
         failures.push(`${(error as Error).name}: ${(error as Error).message}`)
         await pause(50)
       }
+      if (life.isSlow) await pause(SLOW_PAUSE_MS)
     }
     await producer.disconnect()
   }
@@ -82,6 +86,7 @@ export function startLoad(kafka: Kafka, layout: Parameters<typeof startTailReade
     get pauseMs() {
       return life.pauseMs
     },
+    slowDown: () => void (life.isSlow = true),
     stopWriting,
     stop: () => (stopped ??= stopWriting().then(() => reader.stop()))
   }
