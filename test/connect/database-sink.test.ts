@@ -522,16 +522,24 @@ describe.each(['postgres', 'mariadb'] as const)('%s', (engine) => {
 
     test('does not treat a deadlock as a bad record', async () => {
       const task = await open('locked', { ...upserts, ...automatic })
-      await task.write(...[1, 2, 3, 4, 5, 6].map((id) => event('c', id, { v: 'a' })))
-      const other = await databases[engine].open()
+      await task.write(...[1, 2, 3, 4, 5, 6, 7, 8].map((id) => event('c', id, { v: 'a' })))
+      const [other, blocker] = [await databases[engine].open(), await databases[engine].open()]
+      // Postgres looks for a deadlock only once in each wait, so the sink must be the last to start waiting. It is held
+      // at row 2 until the other session waits for row 1.
+      if (engine === 'postgres') await blocker.query('BEGIN; SELECT id FROM locked WHERE id = 2 FOR UPDATE')
+      const releaseSink = async (): Promise<void> => {
+        const waiting = "SELECT pid FROM pg_stat_activity WHERE wait_event_type = 'Lock' AND usename <> 'sink'"
+        if (engine === 'postgres') await until('the other session waits', async () => (await query(waiting)).length > 0)
+        await blocker.close()
+      }
       // A single statement could scan the table, and lock row 1 too.
-      const updates = [2, 3, 4, 5, 6].map((id) => `UPDATE locked SET v = 'b' WHERE id = ${id}`)
+      const updates = [3, 4, 5, 6, 7, 8].map((id) => `UPDATE locked SET v = 'b' WHERE id = ${id}`)
       // MariaDB aborts the smaller transaction, and Postgres the one whose timeout ends first.
       await other.query(`BEGIN; ${pick("SET deadlock_timeout = '1min';", '')} ${updates.join(';')}`)
-      const failure = failureOf(task.write(event('u', 1, { v: 'c' }), event('u', 2, { v: 'c' })))
+      const failure = failureOf(task.write(...[1, 2, 3].map((id) => event('u', id, { v: 'c' }))))
       const unlocked = 'SELECT id FROM locked WHERE id = 1 FOR UPDATE SKIP LOCKED'
       await until('the sink has locked its first row', async () => (await query(unlocked)).length === 0)
-      await other.query("UPDATE locked SET v = 'b' WHERE id = 1; COMMIT")
+      await Promise.all([other.query("UPDATE locked SET v = 'b' WHERE id = 1; COMMIT"), releaseSink()])
       await other.close()
       expect(await failure).toEqual(badTarget(/deadlock/i))
     })

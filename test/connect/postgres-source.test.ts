@@ -440,9 +440,10 @@ describe('values', () => {
 })
 
 test("keeps its idle connections despite the user's idle_session_timeout", async () => {
-  await sql("CREATE USER hasty SUPERUSER PASSWORD 'secret'; ALTER USER hasty SET idle_session_timeout = '200ms'")
+  // The timeout also applies between the login and the query that disables it, so it must outlast a stall.
+  await sql("CREATE USER hasty SUPERUSER PASSWORD 'secret'; ALTER USER hasty SET idle_session_timeout = '2s'")
   const run = await start({ 'database.user': 'hasty', 'database.password': 'secret' }).streaming()
-  await sql("SELECT pg_sleep(0.5); INSERT INTO items VALUES (1, 'a')")
+  await sql("SELECT pg_sleep(2.5); INSERT INTO items VALUES (1, 'a')")
   expect(await run.changes(1)).toEqual(['c 1,a'])
 })
 
