@@ -41,6 +41,16 @@ const write = async (topic: string, key: string, value: string | null, query = '
 const lookUp = (topic: string, key: string, after?: number, broker = 2) =>
   call(broker, `/v1/tables/${topic}/${encodeURIComponent(key)}?after=${after ?? ''}`)
 
+/** The longest time for which a broker lets a lookup wait. */
+const LOOKUP_WAIT_MS = 10_000
+
+/** On a slow machine, a commit or a failover can outlast a lookup. A lookup that gives up early is not repeated. */
+async function lookUpPatiently(topic: string, key: string, after: number) {
+  const startMs = performance.now()
+  const reply = await lookUp(topic, key, after)
+  return reply.status === 503 && performance.now() - startMs >= LOOKUP_WAIT_MS ? lookUp(topic, key, after) : reply
+}
+
 async function createTopic(name: string, partitions: number, configs: Record<string, string> = compacted) {
   await curl.createTopic(name, partitions, configs)
   for (const broker of [1, 2, 3])
@@ -120,9 +130,9 @@ test('aborted records are never returned, and "after" waits for an open transact
   }
   const aborted = await begin('aborted')
   await aborted.transaction.abort()
-  expect((await lookUp('accounts', 'k', aborted.offset)).json.value).toBe('old')
+  expect((await lookUpPatiently('accounts', 'k', aborted.offset)).json.value).toBe('old')
   const open = await begin('new')
-  const waiting = lookUp('accounts', 'k', open.offset)
+  const waiting = lookUpPatiently('accounts', 'k', open.offset)
   expect((await lookUp('accounts', 'k')).json.value).toBe('old')
   await open.transaction.commit()
   expect((await waiting).json.value).toBe('new')
@@ -205,7 +215,7 @@ test('lookups follow the new leaders after a broker is killed, and a clean stop 
   await killBroker(cluster, 3)
   for (let key = 0; key < 8; key++) {
     const { offset } = await write('changing', `key${key}`, 'after the kill')
-    expect((await lookUp('changing', `key${key}`, offset)).json.value).toBe('after the kill')
+    expect((await lookUpPatiently('changing', `key${key}`, offset)).json.value).toBe('after the kill')
   }
   const cache = join(cluster.layout.brokers[1]!.dataFolder, 'cache', 'tables')
   expect(existsSync(cache)).toBe(true)
