@@ -39,6 +39,7 @@ describe.each<[string, string | Buffer, Record<string, string>?]>([
   ['CR', clean.replaceAll('\n', '\r')],
   ['trailing separators', clean.replaceAll(/(?<!two)\n/g, ',\n')],
   ['no header', clean.replace(/.*\n/, ''), { 'csv.columns': 'zip,name,amount' }],
+  ['a header that the config also names', clean.replace('zip', 'ZIP'), { 'csv.columns': 'zip,name,amount' }],
   [
     'a header that is replaced',
     clean.replace(/.*\n/, ',a,a\n'),
@@ -81,11 +82,26 @@ test.each<[string, string[], Record<string, string>?]>([
   ['12,50|n/a|1,2', ['12.50', 'n/a', '1.2'], { 'csv.decimal.mark': 'comma' }],
   ['1,2|3,4', ['1,2', '3,4'], { 'csv.decimal.mark': 'point' }],
   ['0,5|3,4', ['0,5', '3,4'], { 'csv.column.types': 'b:string' }],
+  ['12,50|n/a|3,25', ['12.50', 'n/a', '3.25']],
+  ['0,5|#DIV/0!|1.234|7', ['0.5', '#DIV/0!', '1234', '7']],
+  ['+1,50|−2,25|1,5E+03|0,5', ['+1.50', '−2.25', '1.5E+03', '0.5']],
+  ['see above|none|1,2', ['see above', 'none', '1,2']],
   ['0,5|1,2,3', ['0,5', '1,2,3']],
   ['1.234|007', ['1.234', '007']]
 ])('a column without a type that has %s gives %j', async (cells, values, given = {}) => {
   const content = `a;b\nx;${cells.replaceAll('|', '\nx;')}\n`
   expect(await textsOf(content, given)).toEqual(values.map((b) => JSON.stringify({ a: 'x', b })))
+})
+
+test('a comma that first appears below the sample rejects its row until the decimal mark is set', async () => {
+  const content = `name;amount;fee\n${'a;1;\n'.repeat(100)}b;2,5;\nc;3;0,5\nd;1.2;one, two\n`
+  expect((await textsOf(content)).slice(100)).toEqual([
+    containing('line 102, column "amount": "2,5" may have a decimal comma; set csv.decimal.mark=comma'),
+    containing('line 103, column "fee": "0,5" may have a decimal comma'),
+    '{"name":"d","amount":"1.2","fee":"one, two"}'
+  ])
+  expect((await textsOf(content, { 'csv.decimal.mark': 'comma' }))[100]).toBe('{"name":"b","amount":"2.5","fee":""}')
+  expect((await textsOf(content, { 'csv.decimal.mark': 'point' }))[100]).toBe('{"name":"b","amount":"2,5","fee":""}')
 })
 
 test('a date that ends with the year is read if its order is known', async () => {
@@ -96,6 +112,16 @@ test('a date that ends with the year is read if its order is known', async () =>
     containing('set csv.date.order=dmy')
   ])
   expect((await textsOf(content, { ...given, 'csv.date.order': 'mdy' }))[1]).toBe('{"day":"2026-01-02","at":null}')
+})
+
+test.each<[string, Record<string, string>?]>([
+  ['name,score\nAnn,1\n\nBen,n/a\nCy,3\n', { 'csv.header.line': '1' }],
+  ['name,score\nAnn,1\n\nBen,\nCy,3\n'],
+  ['id,score\n1,1\n\n2,n/a\n3,3\n'],
+  ['name,score\n\nAnn,1\n\nBen,n/a\n\nCy,3\n'],
+  ['name,city\nAnn,Graz\n\nBen,Linz\nCy,Wien\n']
+])('the row below the empty row of %j is not mistaken for a header', async (content, given = {}) => {
+  expect((await readBytes(content, { format: 'csv', ...given })).rows.filter((row) => 'value' in row)).toHaveLength(3)
 })
 
 test('a stray quote in the first row is not mistaken for a second header', async () => {
@@ -113,9 +139,16 @@ test('a byte that is not UTF-8 rejects only its row, also late in a large file',
 test.each<[string, string | Buffer, string]>([
   ['duplicate column names', 'a,b,a\n1,2,3\n', 'has the column "a" twice'],
   ['no header', '1,2,3\n4,5,6\n', 'name the columns with csv.columns'],
+  [
+    'export details that are as wide as the table',
+    'Account;Main\nDate;2026-01-02\n;\nname;amount\nAnn;1,50\n',
+    'set csv.header.line=4 if it is the header, or csv.header.line=1 if it is data'
+  ],
+  ['comments above its only column', '# Exported: today\n# Source: shop\nname\nAnn\n', 'line 1 looks like a comment'],
   ['an ambiguous separator', 'a,b;c\nd,e;f\n', 'choose one with csv.separator'],
   ['a header that is not UTF-8', Buffer.from('Ann\u00e9e pi\u00e8ce,b\nx,y\n', 'latin1'), 'line 1 is not UTF-8'],
   ['commas that may be decimal', 'a;b\nx;1,2\nx;3,4\n', 'set csv.decimal.mark=comma'],
+  ['commas that may be decimal, and a placeholder', 'a;b\nx;1,2\nx;n/a\nx;3,4\n', 'set csv.decimal.mark=comma'],
   ['points that may separate thousands', 'n;price\n1.200;0,50\n950;1,25\n', 'n:integer or n:string'],
   ['the format of a workbook', 'PK\u0003\u0004rest', 'save the sheet as "CSV UTF-8"']
 ])('a file with %s is unreadable, and the message names the cause', async (_form, content, cause) => {

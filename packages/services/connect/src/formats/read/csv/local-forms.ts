@@ -1,17 +1,18 @@
 import { err, ok, type Result } from '@gregor/base'
-import { type Column, type DecimalMark, NumberReader } from '@gregor/schemas/csv'
+import type { Column, DecimalMark } from '@gregor/schemas/csv'
 import { UnreadableFile } from '../reader.ts'
 
 export type DateOrder = 'dmy' | 'mdy'
 
-const commaNumber = /^-?(?:0|[1-9]\d*|[1-9]\d{0,2}([.\s'’])\d{3}(?:\1\d{3})*)(?:,\d+)?$/
+const commaNumber = /^[-+−]?(?:0|[1-9]\d*|[1-9]\d{0,2}([.\s'’])\d{3}(?:\1\d{3})*)(?:,\d+(?:[Ee][+-]?\d+)?)?$/
 /**
  * Unlike `1,2`, values that match this pattern can be neither a list of two numbers nor a number with a thousands
  * separator.
  */
-const certainDecimal = /^-?0,|,0\d?$|^-\d+,\d\d?$|\d[.\s'’]\d{3},/
+const certainDecimal = /^[-+−]?0,|,0\d?$|^[-−]\d+,\d\d?$|\d[.\s'’]\d{3},/
 const cents = /,\d\d$/
-const withComma = new NumberReader(';', 'comma')
+const COMMA_DOUBT =
+  'may have a decimal comma; set csv.decimal.mark=comma to write such numbers with a point, or csv.decimal.mark=point to leave them unchanged'
 
 export interface TextSample {
   readonly separator: string
@@ -21,53 +22,62 @@ export interface TextSample {
   readonly rows: readonly (readonly string[])[]
 }
 
+/** Rewrites a number with a decimal point. An error continues the sentence "The cell …". */
+export type Rewriter = (cell: string) => Result<string, string>
+
 /**
- * Finds the untyped columns whose numbers have decimal commas. For each column, it returns a function that rewrites a
- * cell with a decimal point. Throws if the sample does not show whether the cells are numbers.
+ * Returns a rewriter for each untyped column whose numbers may have decimal commas. Throws if the sample does not show
+ * whether the cells are numbers.
  */
-export function decimalColumns({ separator, mark, columns, rows }: TextSample): Map<number, (cell: string) => string> {
-  const sampled = columns.map((column) => ({ ...column, cells: rows.flatMap((row) => row[column.index] || []) }))
-  const numeric = sampled
-    .filter(({ cells }) => cells.length > 0 && cells.every((cell) => commaNumber.test(cell)))
-    .map((column) => ({ ...column, example: column.cells.find((cell) => cell.includes(',')) }))
+export function decimalColumns({ separator, mark, columns, rows }: TextSample): Map<number, Rewriter> {
+  if (mark === 'point' || (mark === undefined && separator === ',')) return new Map()
+  const sampled = columns.map((column) => {
+    const cells = rows.flatMap((row) => row[column.index] || [])
+    const numbers = cells.filter((cell) => commaNumber.test(cell))
+    return { ...column, cells, numbers, example: numbers.find((cell) => cell.includes(',')) }
+  })
+  // A column of numbers can have placeholders such as n/a, or be empty in the sample.
+  const mixed = sampled.filter(({ cells, numbers }) => 2 * numbers.length >= cells.length)
+  const numeric = mixed.filter(({ cells, numbers }) => 2 * numbers.length > cells.filter((it) => /\d/.test(it)).length)
   if (mark === undefined) {
     const doubtful = numeric.find(({ example }) => example !== undefined)
-    if (doubtful === undefined || separator === ',') return new Map()
+    if (doubtful === undefined)
+      return new Map(mixed.filter(({ example }) => example === undefined).map(({ index }) => [index, rejectComma]))
     const isCertain = numeric.some(
-      ({ cells }) =>
-        cells.some((cell) => certainDecimal.test(cell)) || (cells.length > 1 && cells.every((cell) => cents.test(cell)))
+      ({ numbers }) =>
+        numbers.some((cell) => certainDecimal.test(cell)) ||
+        (numbers.length > 1 && numbers.every((cell) => cents.test(cell)))
     )
     if (!isCertain)
       throw new UnreadableFile(
-        `column ${JSON.stringify(doubtful.title)} has "${doubtful.example}", which may have a decimal comma; set csv.decimal.mark=comma to write such numbers with a point, or csv.decimal.mark=point to leave them unchanged`
+        `column ${JSON.stringify(doubtful.title)} has "${doubtful.example}", which ${COMMA_DOUBT}`
       )
   }
-  if (mark === 'point') return new Map()
-  const grouped = numeric.find(({ example, cells }) => example === undefined && hasThousandsPoints(cells))
+  const grouped = numeric.find(({ example, numbers }) => example === undefined && hasThousandsPoints(numbers))
   if (grouped !== undefined)
     throw new UnreadableFile(
       `column ${JSON.stringify(grouped.title)} may have points between thousands; set csv.column.types to ${grouped.title}:integer or ${grouped.title}:string`
     )
   // A column with only whole numbers in the sample can have fractions later. Only its cells with a comma are rewritten,
   // because a cell such as 1.234 may be a code.
-  const rewriters = numeric.map(({ index, example }) => [index, rewriter(example === undefined ? /,/ : /\D/)] as const)
-  // Numbers can also appear in a column that is empty in the sample, or that has placeholders such as n/a.
-  const mixed = sampled.filter(
-    ({ cells }) =>
-      2 * cells.filter((cell) => commaNumber.test(cell)).length >= cells.length ||
-      cells.some((cell) => cents.test(cell))
-  )
-  return new Map([...mixed.map(({ index }) => [index, rewriter(/,/)] as const), ...rewriters])
+  const withCommas = [...mixed, ...sampled.filter(({ cells }) => cells.some((cell) => cents.test(cell)))]
+  return new Map([
+    ...withCommas.map(({ index }) => [index, rewriter(/,/)] as const),
+    ...numeric.filter(({ example }) => example !== undefined).map(({ index }) => [index, rewriter(/\D/)] as const)
+  ])
 }
 
 /** Codes such as 1.234 would all have a point, but amounts below a thousand have none. */
 const hasThousandsPoints = (cells: readonly string[]): boolean =>
   cells.some((cell) => cell.includes('.')) && cells.some((cell) => /^-?\d{1,3}$/.test(cell))
 
-const rewriter = (needsChange: RegExp) => (cell: string) => {
-  const number = needsChange.test(cell) && commaNumber.test(cell) ? withComma.read(cell) : undefined
-  return number?.ok === true ? number.value : cell
-}
+const rewriter =
+  (needsChange: RegExp): Rewriter =>
+  (cell) =>
+    ok(needsChange.test(cell) && commaNumber.test(cell) ? cell.replaceAll(/[.\s'’]/g, '').replace(',', '.') : cell)
+
+/** The sample has not shown the decimal mark, and one later cell cannot show it either. */
+const rejectComma: Rewriter = (cell) => (cell.includes(',') && commaNumber.test(cell) ? err(COMMA_DOUBT) : ok(cell))
 
 /** Moves the year of a date such as 31.01.2026 to the front. An error continues the sentence "The cell …". */
 export function yearFirst(cell: string, order: DateOrder | undefined, separator: string): Result<string, string> {

@@ -23,7 +23,8 @@ import type { StructSchema, Value } from '../../../kit/index.ts'
 import type { Line, TextOptions } from '../lines.ts'
 import { type FileRow, UnreadableFile } from '../reader.ts'
 import { type ColumnType, hasDate, stringType } from './column-types.ts'
-import { type DateOrder, decimalColumns, yearFirst } from './local-forms.ts'
+import { checkDetectedHeader, withOwnHeader } from './header-checks.ts'
+import { type DateOrder, decimalColumns, type Rewriter, yearFirst } from './local-forms.ts'
 
 export interface CsvOptions extends LayoutOptions, TextOptions {
   readonly types: ReadonlyMap<string, ColumnType>
@@ -66,12 +67,16 @@ export function tableOf(
   try {
     // The given names replace the header if the file has one.
     const given = columns && headerLine !== undefined ? { ...options, headerLine: headerLine + 1 } : options
-    const layout = layoutOf(sample, given, (name) => fieldNamed(name, outline) !== undefined)
+    const found = layoutOf(sample, given, (name) => fieldNamed(name, outline) !== undefined)
+    const layout = found && columns && headerLine === undefined ? withOwnHeader(found, sample) : found
     const problem = sample.find(
       (row) => row.problem !== undefined && (layout === undefined || row.line === layout.headerLine)
     )
     if (problem !== undefined) throw new UnreadableFile(problem.problem)
-    return layout && new Table(layout, columnsOf(layout, { outlines: { value: outline } }).value, sample, options, mark)
+    if (layout === undefined) return undefined
+    // Declared types confirm the header, because it must have their columns.
+    if ((columns ?? headerLine) === undefined && fields.length === 0) checkDetectedHeader(layout, sample)
+    return new Table(layout, columnsOf(layout, { outlines: { value: outline } }).value, sample, options, mark)
   } catch (error) {
     // A line that is too long has no text, so the layout would be misjudged without it.
     const cause =
@@ -88,7 +93,7 @@ export class Table {
   readonly #checker: RowChecker
   readonly #numbers: NumberReader
   readonly #dateOrder: DateOrder | undefined
-  #rewriters: ReadonlyMap<number, (cell: string) => string> = new Map()
+  #rewriters: ReadonlyMap<number, Rewriter> = new Map()
 
   constructor(
     layout: Layout,
@@ -140,7 +145,7 @@ export class Table {
   /**
    * The result depends only on the sample, and not on a decimal mark that a previous task has learned from a later row.
    */
-  #decimalColumns(sample: readonly Line[], { types, decimalMark }: CsvOptions): ReturnType<typeof decimalColumns> {
+  #decimalColumns(sample: readonly Line[], { types, decimalMark }: CsvOptions): Map<number, Rewriter> {
     const { separator, headerLine, names } = this.layout
     const below = sample.filter(({ line }) => line > headerLine)
     const rows = splitRows(below, separator).filter(
@@ -170,7 +175,11 @@ export class Table {
   #valueOf({ line, cells }: Row): Value[] {
     return this.#columns.map((column) => {
       const cell = cells[column.index]!
-      if (column.type === stringType) return this.#rewriters.get(column.index)?.(cell) ?? cell
+      if (column.type === stringType) {
+        const rewritten = this.#rewriters.get(column.index)?.(cell)
+        if (rewritten?.ok === false) throw cellProblem(line, column.title, cell, rewritten.error)
+        return rewritten?.value ?? cell
+      }
       if (cell === '') return null
       const text = hasDate(column.type) ? yearFirst(cell, this.#dateOrder, this.layout.separator) : ok(cell)
       const json = text.ok ? cellJson(text.value, column, this.#numbers) : text
