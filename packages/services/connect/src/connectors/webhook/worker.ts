@@ -1,7 +1,7 @@
 import { Alarm, type Delivery, KafkaError, recordSize, type ShareConsumer } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { DataLossError, type QueueSinkContext, RecordError } from '../../kit/index.ts'
-import { requestOf } from './request.ts'
+import { requestOf, type WebhookRequest } from './request.ts'
 import type { Sender } from './sender.ts'
 
 /** The worker holds more records than it sends at once, so that fetches and acknowledgements overlap the requests. */
@@ -125,14 +125,16 @@ export class Worker {
   async #deliver(held: Held): Promise<void> {
     const { delivery } = held
     const { decode, clock } = this.#context
-    const record = await decode(delivery).catch((error: unknown) => {
-      if (error instanceof RecordError) return error
-      throw error
-    })
-    if (record instanceof RecordError) return this.#refuse(delivery, record.message)
+    let request: WebhookRequest | null
+    try {
+      const record = await decode(delivery)
+      request = record && requestOf(record)
+    } catch (error) {
+      if (!(error instanceof RecordError)) throw error
+      return this.#refuse(delivery, error.message)
+    }
     const isHeld = (): boolean => clock.monotonicMs() < held.lockedUntilMs
-    const result =
-      record === null ? ({ kind: 'delivered' } as const) : await this.#sender.send(requestOf(record), isHeld)
+    const result = request === null ? ({ kind: 'delivered' } as const) : await this.#sender.send(request, isHeld)
     if (result?.kind === 'refused') return this.#refuse(delivery, result.why)
     // If the acknowledgement is lost, the group delivers the record again.
     if (result !== undefined) await this.#queue.acknowledge(delivery.lock, 'accept')

@@ -6,7 +6,7 @@ import { webhookPlugins } from '../../../src/connectors/webhook/plugins.ts'
 import { resultOf, Unreachable, type WebhookResponse } from '../../../src/connectors/webhook/response.ts'
 import { Sender } from '../../../src/connectors/webhook/sender.ts'
 import { type Queue, Worker, type WorkerContext } from '../../../src/connectors/webhook/worker.ts'
-import { Config } from '../../../src/kit/index.ts'
+import { Config, logicalTypes } from '../../../src/kit/index.ts'
 
 const lockMs = 15_000
 const responseOf = (status: number, retryAfter?: string): WebhookResponse => ({ status, retryAfter, text: '' })
@@ -74,7 +74,7 @@ function start(
       if (second < seconds) time.advance(1000)
     }
   }
-  return { state, advance, accepted: () => state.verdicts.filter((verdict) => verdict === 'accept').length }
+  return { context, state, advance, accepted: () => state.verdicts.filter((verdict) => verdict === 'accept').length }
 }
 
 describe('the webhook worker', () => {
@@ -108,6 +108,24 @@ describe('the webhook worker', () => {
     const { advance, accepted } = start(600, (offset) => responseOf(offset === 0 ? 500 : 200))
     await advance(7)
     expect(accepted()).toBe(599)
+  })
+
+  test('rejects a record that cannot be printed as JSON, and delivers the others', async () => {
+    const { context, state, advance } = start(2, () => responseOf(200))
+    const { decode } = context
+    const emptyDecimal = {
+      valueSchema: { type: 'bytes', optional: false, name: logicalTypes.decimal },
+      value: new Uint8Array()
+    }
+    Object.assign(context, {
+      decode: async (delivery: Delivery) => ({
+        ...(await decode(delivery)),
+        ...(delivery.offset === 0 && emptyDecimal)
+      })
+    })
+    await advance(2)
+    expect(state.verdicts).toEqual(['reject', 'accept'])
+    expect(state.details).toMatchObject({ lastBadRecord: expect.stringContaining('offset 0 of topic orders') })
   })
 
   test('sends nothing until Retry-After has passed', async () => {
