@@ -8,6 +8,9 @@ import { placeholderTest } from './placeholder.ts'
 import type { RowField, Shape } from './shapes.ts'
 import { foldName, nameProblem } from './table-names.ts'
 
+/** Every table in Postgres has these columns, so quoting does not make their names available. */
+const systemColumns = new Set(['tableoid', 'xmin', 'cmin', 'xmax', 'cmax', 'ctid'])
+
 export interface NewColumn extends RowField {
   readonly type: string
 }
@@ -38,7 +41,8 @@ export function newColumns(
       // a real value arrives.
       const isGuess = schema === null && !isKey && (value === null || isPlaceholder(value))
       if (isGuess && settings.canEvolve) continue
-      const problem = nameProblem(name, engine)
+      const isReserved = engine === 'postgres' && systemColumns.has(name)
+      const problem = isReserved ? 'is that of a system column in Postgres' : nameProblem(name, engine)
       if (problem !== undefined) throw new RecordError(`The field name ${JSON.stringify(field)} ${problem}.`)
       const known = [...columns.values()]
       const similar = columns.has(name) ? undefined : known[columnIndex(known, name)]
