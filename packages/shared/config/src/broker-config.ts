@@ -1,5 +1,5 @@
-import { isDefaultConfig, parseConfigValue } from './config-value.ts'
-import { defaultBrokerConfig, type BrokerConfigValues } from './keys/broker-keys.ts'
+import { formatConfigValue, isDefaultConfig, parseConfigValue } from './config-value.ts'
+import { defaultBrokerConfig, type BrokerConfigValues, type BrokerKeyName } from './keys/broker-keys.ts'
 import { isTierPluginKey } from './keys/broker/ignored-keys.ts'
 import { brokerKey, nearestBrokerKey } from './listener-keys.ts'
 
@@ -30,7 +30,7 @@ export interface ParsedBrokerConfig {
   readonly unknown: readonly UnknownKey[]
 }
 
-/** Parses and validates `server.properties`. The server checks for required keys and for conflicts between keys. */
+/** Parses and validates `server.properties`. The server checks for required keys and most conflicts between keys. */
 export function parseBrokerConfig(entries: ReadonlyMap<string, string>): ParsedBrokerConfig {
   const values: Record<string, unknown> = { ...defaultBrokerConfig }
   const problems: ConfigProblem[] = []
@@ -46,7 +46,24 @@ export function parseBrokerConfig(entries: ReadonlyMap<string, string>): ParsedB
     else problems.push({ key: name, value: text, allowed: parsed.allowed })
   }
   const typed = values as unknown as BrokerConfigValues
+  if (problems.length === 0) problems.push(...defaultsBeyondLimits(typed))
   return { config: { values: typed, explicit: withBothIds(entries) }, problems, unknown }
+}
+
+/**
+ * Kafka does not start if a group default is outside its limits. Gregor checks only these two defaults, because earlier
+ * releases start with any value for the others.
+ */
+function* defaultsBeyondLimits(values: BrokerConfigValues): Generator<ConfigProblem> {
+  const problem = (key: BrokerKeyName, bound: string, limit: BrokerKeyName): ConfigProblem => ({
+    key,
+    value: formatConfigValue(values[key]),
+    allowed: `${bound} ${limit} (${formatConfigValue(values[limit])})`
+  })
+  if (values['group.streams.num.warmup.replicas'] > values['group.streams.max.warmup.replicas'])
+    yield problem('group.streams.num.warmup.replicas', 'at most', 'group.streams.max.warmup.replicas')
+  if (values['group.streams.task.offset.interval.ms'] < values['group.streams.min.task.offset.interval.ms'])
+    yield problem('group.streams.task.offset.interval.ms', 'at least', 'group.streams.min.task.offset.interval.ms')
 }
 
 /** The error for keys that can only be set on a running cluster. */

@@ -1,7 +1,7 @@
 import { err, ok, type Result } from '@gregor/base'
 import type { ConfigKey } from './config-key.ts'
 import { describeAllowed, defaultConfigText, isDefaultConfig, normalizeConfigText } from './config-value.ts'
-import { type BrokerConfigValues, limitedBrokerKeys } from './keys/broker-keys.ts'
+import { allBrokerKeys, type BrokerConfigValues, limitedBrokerKeys } from './keys/broker-keys.ts'
 import { parseClientMatch } from './client-match.ts'
 import { allClientMetricsKeys } from './keys/client-metrics-keys.ts'
 import { allGroupKeys } from './keys/consumer-group-keys.ts'
@@ -35,12 +35,17 @@ export function checkTopicConfigs(configs: ReadonlyMap<string, string>): ConfigC
   return wrong(`min.compaction.lag.ms (${least}) must not be above max.compaction.lag.ms (${most})`)
 }
 
+const RACK_AWARE_TAGS = 'streams.rack.aware.assignment.tags'
+
 /** Checks a group's config overrides against the broker's limits. */
 export function checkGroupConfigs(configs: ReadonlyMap<string, string>, broker: BrokerConfigValues): ConfigCheck {
   const checked = checkAll(configs, { ...known(allGroupKeys), nearest: nearestGroupKey }, 'group')
   if (!checked.ok) return checked
   const exceeded = exceededLimit(checked.value.values, limitedGroupKeys, broker)
   if (exceeded !== undefined) return wrong(exceeded)
+  // Parsing removes duplicates from a list, so they are visible only in the original text.
+  const tags = membersOf(configs.get(RACK_AWARE_TAGS) ?? '').map((tag) => tag.trim())
+  if (new Set(tags).size < tags.length) return wrong(`${RACK_AWARE_TAGS} must not list a tag twice`)
   for (const kind of ['consumer', 'share', 'streams'] as const) {
     const names = [`${kind}.heartbeat.interval.ms`, `${kind}.session.timeout.ms`] as const
     if (!names.some((name) => configs.has(name))) continue
@@ -70,25 +75,37 @@ function nearestGroupKey(name: string): string | undefined {
 const limitsOf = <Kind extends string, Name extends string>(kind: Kind, name: Name) =>
   ({ name: `${kind}.${name}`, least: `group.${kind}.min.${name}`, most: `group.${kind}.max.${name}` }) as const
 
+/** These configs have no effect in Gregor, but they accept the same values as in Kafka. */
+const ignoredIntervals = [limitsOf('consumer', 'assignment.interval.ms'), limitsOf('share', 'assignment.interval.ms')]
+
 /** The group configs that have broker-level limits, along with the broker configs that define those limits. */
 const limitedGroupKeys = [
   limitsOf('consumer', 'session.timeout.ms'),
   limitsOf('consumer', 'heartbeat.interval.ms'),
   ...limitedShareSettings.map((name) => limitsOf('share', name)),
-  ...limitedStreamsKeys
+  ...limitedStreamsKeys,
+  ...ignoredIntervals
+]
+
+const limitedDynamicKeys = [
+  ...limitedBrokerKeys,
+  ...ignoredIntervals.map((limits) => ({ ...limits, name: `group.${limits.name}` }))
 ]
 
 /** Describes the first value that is outside the broker's limits. */
 function exceededLimit(
   values: ReadonlyMap<string, string>,
-  keys: typeof limitedGroupKeys | typeof limitedBrokerKeys,
+  keys: typeof limitedGroupKeys | typeof limitedDynamicKeys,
   broker: BrokerConfigValues
 ): string | undefined {
+  // The broker's values include an ignored key only if its file sets the key.
+  const set: Readonly<Record<string, unknown>> = broker
+  const limit = (name: string): number => Number(set[name] ?? allBrokerKeys.get(name)!.defaultValue)
   for (const { name, least, most } of keys) {
     const value = values.get(name)
     if (value === undefined) continue
-    if (least && Number(value) < broker[least]) return `${name} must not be below ${least} (${broker[least]})`
-    if (most && Number(value) > broker[most]) return `${name} must not be above ${most} (${broker[most]})`
+    if (least && Number(value) < limit(least)) return `${name} must not be below ${least} (${limit(least)})`
+    if (most && Number(value) > limit(most)) return `${name} must not be above ${most} (${limit(most)})`
   }
   return undefined
 }
@@ -123,7 +140,7 @@ export function checkDynamicBrokerConfigs(
   const checked = checkAll(configs, { get: brokerKey, nearest: nearestBrokerKey }, 'broker', malformed)
   if (!checked.ok) return checked
   const { values } = checked.value
-  const exceeded = exceededLimit(values, limitedBrokerKeys, broker)
+  const exceeded = exceededLimit(values, limitedDynamicKeys, broker)
   if (exceeded !== undefined) return malformed(exceeded)
   const problem = cordonedDirsProblem(membersOf(values.get(CORDONED) ?? ''))
   return problem === undefined ? checked : malformed(`${CORDONED} ${problem}`)

@@ -45,7 +45,6 @@ export const shareGroupKeys = configKeys({
   'share.assignment.interval.ms': intKey({
     defaultValue: 1000,
     min: 0,
-    max: 15_000,
     brokerDefault: 'group.share.assignment.interval.ms',
     ignored: true,
     doc: 'Accepted for compatibility, without effect: a new assignment is computed as soon as it is needed.'
