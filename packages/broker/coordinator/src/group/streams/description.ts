@@ -28,6 +28,11 @@ export function updateDescription(context: GroupContext, { request, requestId }:
 
 function keep(context: GroupContext, request: DescriptionInput['request']): Rejection | undefined {
   const { groupId, memberId, topologyEpoch, topologyDescription } = request
+  if (memberId.trim() === '')
+    return rejection(
+      ErrorCode.INVALID_REQUEST,
+      'The member id is empty: send the id that the member uses in heartbeats'
+    )
   const group = context.state.streamsGroups.get(groupId)
   if (group === undefined) return noStreamsGroup(context.state, groupId)
   const stranger = checkMembership(group, { memberId, instanceId: null })

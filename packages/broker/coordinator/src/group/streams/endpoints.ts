@@ -5,7 +5,7 @@ import { namedLists, union } from '../consumer/assignment.ts'
 import { hash53 } from '../consumer/subscriptions.ts'
 import type { GroupContext } from '../context.ts'
 import type { Heartbeat } from './admit.ts'
-import type { Tasks } from './assignors/tasks.ts'
+import type { Tasks, TaskSet } from './assignors/tasks.ts'
 import type { StreamsAssignment, StreamsMember } from './records.ts'
 import type { CheckedTopology, EndpointEntry, Endpoints } from './soft-state.ts'
 import { partitionsOfTasks } from './task-sets.ts'
@@ -52,16 +52,17 @@ function computeEndpoints(context: GroupContext, heartbeat: Heartbeat, current: 
 }
 
 function entryOf(topics: TopicsView, checked: CheckedTopology, { userEndpoint, assignments }: Host): EndpointEntry {
-  const partitionsOf = (role: 'active' | 'standby'): TopicPartition[] => {
-    const tasks = assignments.map((assigned) => assigned[role]).reduce((all, own) => union(all, own))
+  const partitionsOf = (sets: readonly TaskSet[]): TopicPartition[] => {
+    const tasks = sets.reduce((all, own) => union(all, own))
     return namedLists(topics, partitionsOfTasks(checked.topology, topics, tasks)).map(
       ({ topicName: topic, partitions }) => ({ topic, partitions })
     )
   }
   const partitions = {
     userEndpoint,
-    activePartitions: partitionsOf('active'),
-    standbyPartitions: partitionsOf('standby')
+    activePartitions: partitionsOf(assignments.map(({ active }) => active)),
+    // A client runs a warm-up task as a standby, so the task can answer the same queries.
+    standbyPartitions: partitionsOf(assignments.flatMap(({ standby, warmup }) => [standby, warmup]))
   }
   return { checked, assignments, partitions, hash: hash53(JSON.stringify(partitions)) }
 }

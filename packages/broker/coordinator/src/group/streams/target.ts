@@ -76,8 +76,9 @@ function runningTasksOf({ group, memberId, isJoin }: Heartbeat, id: string): Tas
 function memberNeedsAssignment({ group, memberId, formerId, member }: Heartbeat): boolean {
   const stored = group.members.get(formerId)
   if (stored === undefined) return true
-  if (formerId === memberId) return !sameStreamsMember(stored, member)
+  if (member.instanceId === null) return !sameStreamsMember(stored, member)
   if (!samePlacement(stored, member)) return true
+  if (formerId === memberId) return stored.processId !== member.processId
   const targetOf = (id: string) => inAnyRole(group.target.get(id) ?? NO_TASKS)
   return [...group.members.entries()].some(
     ([id, { processId }]) =>

@@ -94,6 +94,16 @@ describe('endpoints for interactive queries', () => {
     expect(story.beat(a).partitionsByUserEndpoint).toHaveLength(1)
   })
 
+  test('list a warm-up as a standby, as in Kafka', () => {
+    const story = new StreamsStory({ 'group.streams.num.warmup.replicas': 2 })
+    const [a, b] = story.start(thread('a', at('x')), thread('b', at('y')))
+    expect(b.warmup).toEqual(['0_1'])
+    expect(story.beat(a, { endpointInformationEpoch: -1 }).partitionsByUserEndpoint![1]).toMatchObject({
+      activePartitions: [],
+      standbyPartitions: partitionsOf(b.warmup)
+    })
+  })
+
   test('merge the threads of an instance, and omit partitions that a smaller topic does not have', () => {
     const story = new StreamsStory()
     story.createTopic('small', 1)
@@ -174,6 +184,7 @@ describe('the topology description', () => {
     const story = new StreamsStory()
     const [a] = story.start(thread('a'))
     expect(push(story, { groupId: 'other' })).toBe(ErrorCode.GROUP_ID_NOT_FOUND)
+    expect(push(story, { memberId: '' })).toBe(ErrorCode.INVALID_REQUEST)
     expect(push(story, { memberId: 'b' })).toBe(ErrorCode.UNKNOWN_MEMBER_ID)
     expect(push(story, { topologyEpoch: 1 })).toBe(ErrorCode.INVALID_REQUEST)
     expect(push(story, { name: 'x'.repeat(1 << 20) })).toBe(ErrorCode.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED)

@@ -391,6 +391,18 @@ describe('a static member', () => {
     expect(story.beat(a, { memberEpoch: epoch }).errorCode).toBe(ErrorCode.FENCED_INSTANCE_ID)
   })
 
+  test('changes its endpoint without a rebalance, but not its tags', () => {
+    const story = new StreamsStory()
+    const [a] = story.start(thread('a', { instanceId: 'i' }))
+    const { epoch } = a
+    const userEndpoint = { host: 'x', port: 80 }
+    expect(story.beat(a, { userEndpoint })).toMatchObject({
+      memberEpoch: epoch,
+      partitionsByUserEndpoint: [{ userEndpoint }]
+    })
+    expect(story.beat(a, { clientTags: [{ key: 'zone', value: '1' }] }).memberEpoch).toBe(epoch + 1)
+  })
+
   test('causes a rebalance if it returns in a process that holds its tasks as standbys', () => {
     const { story, b } = away()
     const next = thread('a2', { instanceId: 'i', processId: 'process-b' })
