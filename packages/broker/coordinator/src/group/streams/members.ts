@@ -1,6 +1,6 @@
 import { ErrorCode } from '@gregor/protocol'
 import type { StreamsGroupHeartbeatRequest } from '@gregor/protocol/messages/streams-group-heartbeat'
-import { subtract } from '../consumer/assignment.ts'
+import { isSubset } from '../consumer/assignment.ts'
 import { MemberEpoch } from '../consumer/heartbeat-checks.ts'
 import { rejection, type Rejection } from '../consumer/responses.ts'
 import type { Tasks } from './assignors/tasks.ts'
@@ -8,7 +8,7 @@ import { samePairs } from './config.ts'
 import type { StreamsHeartbeatInput } from './inputs.ts'
 import { type StreamsAssignment, type StreamsMember, TaskState } from './records.ts'
 import type { StreamsGroup } from './streams-group.ts'
-import { byRole, hasTasks } from './task-sets.ts'
+import { inAnyRole } from './task-sets.ts'
 
 type Identity = Pick<StreamsGroupHeartbeatRequest, 'memberId' | 'instanceId'>
 
@@ -48,10 +48,14 @@ export function checkMemberEpoch(
   if (!isKnownState) return fenced(`The member's state (${current.state}) is unknown to this broker`)
   if (memberEpoch === current.memberEpoch) return undefined
   const missedResponse = memberEpoch < current.memberEpoch && memberEpoch === current.previousMemberEpoch
-  if (missedResponse && owned !== null && !hasTasks(byRole(subtract, owned, current.assigned))) return undefined
+  if (missedResponse && owned !== null && isCoveredBy(owned, current.assigned)) return undefined
   const relation = memberEpoch > current.memberEpoch ? 'greater' : 'smaller'
   return fenced(`Member epoch ${memberEpoch} is ${relation} than the coordinator's (${current.memberEpoch})`)
 }
+
+/** The missed response may have given a standby or a warm-up another role. */
+const isCoveredBy = (owned: Tasks, assigned: Tasks): boolean =>
+  isSubset(owned.active, assigned.active) && isSubset(inAnyRole(owned), inAnyRole(assigned))
 
 const fenced = (why: string): Rejection =>
   rejection(ErrorCode.FENCED_MEMBER_EPOCH, `${why}: release all tasks and join again with member epoch 0`)

@@ -4,7 +4,7 @@ import { NO_TASKS, sameTasks, type Tasks, type TaskSet } from './assignors/tasks
 import { type StreamsAssignment, taskKey, TaskState } from './records.ts'
 import { hasReachedTarget, NO_ASSIGNMENT_YET } from './streams-group.ts'
 import type { MemberTarget } from './target.ts'
-import { byRole, hasTasks, overlap } from './task-sets.ts'
+import { byRole, hasTasks, inAnyRole } from './task-sets.ts'
 
 /**
  * Moves a member one step towards its target. First the member revokes the tasks that are not in the target. Then it
@@ -15,20 +15,14 @@ export function reconcileTasks(heartbeat: Heartbeat, target: MemberTarget): Stre
   // A joining member holds nothing, whatever it was assigned before.
   const current = isJoin ? NO_ASSIGNMENT_YET : group.currentOf(memberId)
   if (hasReachedTarget(current, target.epoch)) return current
-  // If a member does not list its tasks, assume that it still holds them.
-  const holdsAny = (tasks: Tasks): boolean => hasTasks(tasks) && (owned === null || overlap(owned, tasks))
-  if (current.state === TaskState.unrevoked && holdsAny(current.pendingRevocation)) return current
-  // The member keeps a warm-up task until the previous owner has released the active task, and the warm-up then becomes
-  // active in one step. If it were revoked first, the client would close the task and lose its in-memory stores.
-  const wanted = { ...target.tasks, warmup: union(target.tasks.warmup, target.tasks.active) }
-  const kept = byRole(intersect, current.assigned, wanted)
-  const pendingRevocation = byRole(subtract, current.assigned, kept)
-  if (holdsAny(pendingRevocation)) {
+  if (current.state === TaskState.unrevoked && mustRelease(owned, current)) return current
+  const { assigned: kept, pendingRevocation } = revoke(current.assigned, target.tasks)
+  if (mustRelease(owned, { assigned: kept, pendingRevocation })) {
     const activeSince = epochsOf(current.assigned.active, current, target.epoch)
     return { ...current, state: TaskState.unrevoked, assigned: kept, pendingRevocation, activeSince }
   }
   const held = byRole(union, kept, freeTasks(heartbeat, byRole(subtract, target.tasks, kept)))
-  const assigned = { ...held, warmup: without(held.warmup, held.active) }
+  const assigned = { ...held, standby: without(held.standby, held.active), warmup: without(held.warmup, held.active) }
   const state = sameTasks(assigned, target.tasks) ? TaskState.stable : TaskState.unreleased
   const isSameEpoch = current.memberEpoch === target.epoch
   if (isSameEpoch && state === current.state && sameTasks(assigned, current.assigned)) return current
@@ -40,6 +34,37 @@ export function reconcileTasks(heartbeat: Heartbeat, target: MemberTarget): Stre
     pendingRevocation: NO_TASKS,
     activeSince: epochsOf(assigned.active, current, target.epoch)
   }
+}
+
+type Revocation = Pick<StreamsAssignment, 'assigned' | 'pendingRevocation'>
+
+/**
+ * Splits a member's tasks into those that it keeps and those that it must revoke. A client closes a task that it has in
+ * no role, and thereby loses the task's in-memory stores. So, as in Kafka 4.4, a standby or a warm-up changes its role
+ * in one step. If it is to become active, it keeps its role until the previous owner has released the task.
+ */
+function revoke(assigned: Tasks, target: Tasks): Revocation {
+  const copies = union(assigned.standby, assigned.warmup)
+  const keptAs = (role: 'standby' | 'warmup'): TaskSet =>
+    union(intersect(copies, target[role]), intersect(assigned[role], target.active))
+  const wanted = inAnyRole(target)
+  return {
+    assigned: {
+      active: intersect(assigned.active, target.active),
+      standby: keptAs('standby'),
+      warmup: keptAs('warmup')
+    },
+    pendingRevocation: byRole(without, assigned, { active: target.active, standby: wanted, warmup: wanted })
+  }
+}
+
+/** A member that has missed a response may hold a revoked task in another role than the coordinator expects. */
+function mustRelease(owned: Tasks | null, { assigned, pendingRevocation }: Revocation): boolean {
+  if (!hasTasks(pendingRevocation)) return false
+  // If a member does not list its tasks, assume that it still holds them.
+  if (owned === null || intersect(owned.active, pendingRevocation.active).size > 0) return true
+  // Kafka 4.4 may have assigned a task as a standby while it revokes the active task.
+  return intersect(inAnyRole(owned), without(inAnyRole(pendingRevocation), inAnyRole(assigned))).size > 0
 }
 
 /** A task that the member keeps also keeps the epoch in which it was assigned. */

@@ -1,6 +1,6 @@
 import type { TaskIds } from '@gregor/protocol/messages/streams-group-heartbeat'
 import type { TopicsView } from '../cluster-view.ts'
-import { type Assignment, assignmentOf, intersect, union } from '../consumer/assignment.ts'
+import { type Assignment, assignmentOf, union } from '../consumer/assignment.ts'
 import { taskLists, type Tasks, type TaskSet, taskSetOf } from './assignors/tasks.ts'
 import { inputTopics, type Topology } from './topology/topology.ts'
 
@@ -32,8 +32,6 @@ export const byRole = (operation: (left: TaskSet, right: TaskSet) => TaskSet, le
 export const hasTasks = ({ active, standby, warmup }: Tasks): boolean => active.size + standby.size + warmup.size > 0
 
 export const inAnyRole = ({ active, standby, warmup }: Tasks): TaskSet => union(active, union(standby, warmup))
-
-export const overlap = (left: Tasks, right: Tasks): boolean => hasTasks(byRole(intersect, left, right))
 
 /** Returns the partitions that tasks read, by topic id. An input topic may have fewer partitions than there are tasks. */
 export function partitionsOfTasks({ subtopologies }: Topology, topics: TopicsView, tasks: TaskSet): Assignment {
