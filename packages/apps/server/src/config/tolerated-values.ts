@@ -22,6 +22,7 @@ const isAllowed = (name: string, text: string): boolean => parseConfigValue(brok
 const tolerances = new Map<string, Tolerance>([
   ['replica.selector.class', { effect: 'Gregor cannot load Java classes, so consumers read from the leader' }],
   ['group.share.assignors', { effect: 'Gregor cannot load Java classes, so share groups use the simple assignor' }],
+  ['group.streams.assignors', { effect: 'Gregor cannot load Java classes, so streams groups use the sticky assignor' }],
   ['log.cleaner.io.max.bytes.per.second', noLimit],
   ['leader.replication.throttled.rate', noLimit],
   ['follower.replication.throttled.rate', noLimit],

@@ -17,6 +17,7 @@ const vault = ['config.providers=vault', 'config.providers.vault.class=com.examp
 test.each<[keyof BrokerConfigValues, string]>([
   ['replica.selector.class', 'com.example.Selector'],
   ['group.share.assignors', 'com.example.Assignor'],
+  ['group.streams.assignors', 'com.example.Assignor'],
   ['log.cleaner.io.max.bytes.per.second', '-1'],
   ['leader.replication.throttled.rate', '-1'],
   ['compression.gzip.level', '0'],
