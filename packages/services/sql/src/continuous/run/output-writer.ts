@@ -1,4 +1,5 @@
 import { type ClientContext, partitionOfKey, type Producer } from '@gregor/client'
+import { BACKSLASH } from '../../tables/decode/json-cursor.ts'
 import type { QueryConfig } from '../query-config.ts'
 import type { PackedRows } from './packed-rows.ts'
 import { logEnds, readCommitted } from './read-committed.ts'
@@ -6,7 +7,6 @@ import { FUTURE_MS_MAX } from './watermark.ts'
 
 /** Leaders refuse timestamps that are an hour ahead. Half of that leaves space for differences between clocks. */
 const TIMESTAMP_AHEAD_MS_MAX = FUTURE_MS_MAX / 2
-const BACKSLASH = 0x5c
 
 /** Turns the results of steps into records of the output topic. */
 export class OutputWriter {

@@ -2,13 +2,13 @@ import { isUtf8 } from 'node:buffer'
 
 /** Character codes. */
 export const QUOTE = 0x22
+export const BACKSLASH = 0x5c
 export const OPEN_ARRAY = 0x5b
 export const CLOSE_ARRAY = 0x5d
 export const OPEN_OBJECT = 0x7b
 export const CLOSE_OBJECT = 0x7d
 const COMMA = 0x2c
 const COLON = 0x3a
-const BACKSLASH = 0x5c
 const MINUS = 0x2d
 const ZERO = 0x30
 
