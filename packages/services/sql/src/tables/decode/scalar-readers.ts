@@ -1,7 +1,7 @@
 import { parseDecimal, scaledInteger } from '@gregor/schemas'
 import { type ColumnPlace, ColumnReader } from './column-reader.ts'
 import { type JsonCursor, literals, QUOTE, startsNumber } from './json-cursor.ts'
-import { countOf, DAY_MICROS, infinityOf, parseDate, parseTime, parseTimestamp } from './times.ts'
+import { countOf, infinityOf, parseDate, parseTimeOfDay, parseTimestamp } from './times.ts'
 import { StringVector, Vector } from './vector.ts'
 
 const DIGITS_MAX = 39
@@ -42,9 +42,6 @@ export function scalarReader(place: ColumnPlace): ColumnReader {
       throw new TypeError(`a record's field cannot have the type ${place.type}`)
   }
 }
-
-const parseTimeOfDay = (bytes: Uint8Array, start: number, end: number): number =>
-  (parseTime(bytes, start, end) + DAY_MICROS) % DAY_MICROS
 
 function decimalReader(place: ColumnPlace, precision: number, scale: number): ColumnReader {
   const max = 10n ** BigInt(precision) - 1n

@@ -3,7 +3,9 @@
 const [DASH, COLON, PLUS, DOT, SPACE] = [0x2d, 0x3a, 0x2b, 0x2e, 0x20]
 const DATE_BYTES = 10
 const DAY_MS = 86_400_000
-export const DAY_MICROS = DAY_MS * 1000
+const DAY_MICROS = DAY_MS * 1000
+/** DuckDB and PostgreSQL allow this TIME, so the output of a query can contain it. */
+const END_OF_DAY = Buffer.from('24:00:00')
 
 /** Returns NaN unless there are two digits that form a number of at most `max`. */
 function twoDigits(bytes: Uint8Array, at: number, max = 99): number {
@@ -31,7 +33,7 @@ export function parseDate(bytes: Uint8Array, start: number, end: number): number
 }
 
 /** Returns the microseconds since midnight UTC, or NaN. They may be outside that day if the text has a UTC offset. */
-export function parseTime(bytes: Uint8Array, start: number, end: number): number {
+function parseTime(bytes: Uint8Array, start: number, end: number): number {
   if (end - start < 5 || bytes[start + 2] !== COLON) return NaN
   let micros = (twoDigits(bytes, start, 23) * 60 + twoDigits(bytes, start + 3, 59)) * 60e6
   let at = start + 5
@@ -46,6 +48,12 @@ export function parseTime(bytes: Uint8Array, start: number, end: number): number
     }
   }
   return micros - offsetMinutes(bytes, at, end) * 60e6
+}
+
+/** Returns the microseconds of a TIME in UTC, or NaN. */
+export function parseTimeOfDay(bytes: Uint8Array, start: number, end: number): number {
+  const micros = (parseTime(bytes, start, end) + DAY_MICROS) % DAY_MICROS
+  return Number.isNaN(micros) && END_OF_DAY.equals(bytes.subarray(start, end)) ? DAY_MICROS : micros
 }
 
 /** Accepts nothing, `Z`, `+02`, `+0200` and `+02:00`. */
