@@ -11,7 +11,7 @@ import { OutputWriter } from '../../src/continuous/run/output-writer.ts'
 import { decodedRows, keyText, valueText } from '../../src/continuous/run/state-format.ts'
 import { Stepper } from '../../src/continuous/run/stepper.ts'
 import { DuckDatabase } from '../../src/io/duckdb.ts'
-import { tables } from '../plan/tables.ts'
+import { table, tables } from '../plan/tables.ts'
 
 let db: DuckDatabase
 beforeAll(async () => void (db = await DuckDatabase.open()))
@@ -21,8 +21,8 @@ const context = { clock: { wallMs: () => 0 } } as ChildContext
 const config = { kind: 'stream', options: {}, output: { partitions: 1 } } as QueryConfig
 
 /** Runs a stream over records of the topic `a`, and collects the keys that it writes. */
-async function start(select: string) {
-  const plan = await planQuery(db, { kind: 'stream', select }, tables)
+async function start(select: string, topics = tables) {
+  const plan = await planQuery(db, { kind: 'stream', select }, topics)
   const stepper = new Stepper(context, db, { plan, select: recordsSelect(plan, 'stream'), rowBytesMax: Infinity })
   await stepper.createTables()
   const written: (Buffer | null)[] = []
@@ -86,3 +86,12 @@ test.each(['IO Error: disk full', 'Out of Memory Error: heap'])(
     await expect(feed([null], { g })).rejects.toMatchObject({ blame: 'expression' })
   }
 )
+
+test.each(['watermark', 'previous_watermark', 'time', 'cause'])('the event time may be a column %s', async (name) => {
+  const select = `SELECT count(*) AS n FROM tumble(a, "${name}", INTERVAL 1 SECOND) GROUP BY window_end`
+  const { written, feed, closeWindows } = await start(select, new Map([table('a', { [name]: 'TIMESTAMP' })]))
+  await feed([null], { [name]: '1970-01-01T00:00:00Z' })
+  await feed([null], { [name]: null })
+  await closeWindows()
+  expect(written).toHaveLength(1)
+})

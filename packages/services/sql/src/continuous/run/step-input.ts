@@ -3,7 +3,8 @@ import type { ChildContext } from '@gregor/jobs'
 import type { AppendableDatabase } from '../../engine/database.ts'
 import { quoteName } from '../../engine/quote.ts'
 import { RecordLoader } from '../../tables/loader.ts'
-import { type PlanInput, STEP_TIMES } from '../plan/plan.ts'
+import { PREVIOUS_WATERMARK } from '../plan/fragments.ts'
+import type { PlanInput } from '../plan/plan.ts'
 import type { InputPartition, Portion } from './input-partition.ts'
 import { emptyTable, timestampOf } from './tables.ts'
 
@@ -77,8 +78,7 @@ export class StepInput {
     }
     if (this.#cause === undefined) return
     const time = this.#input.eventTime ?? 'NULL::TIMESTAMP'
-    const rows = `(SELECT _partition, _offset, ${time} AS time, ${this.#cause} AS cause, previous_watermark
-      FROM ${this.#table}, ${STEP_TIMES})`
+    const rows = `(SELECT _partition, _offset, ${time} AS time, ${this.#cause} AS cause FROM ${this.#table})`
     const summary = await this.#database.rows<[number, bigint | null, bigint]>(
       `SELECT _partition, epoch_ms(max(time) FILTER (isfinite(time) AND time <= ${timestampOf(futureMs)})), count(cause)
        FROM ${rows} GROUP BY _partition`
@@ -87,13 +87,13 @@ export class StepInput {
       if (newestMs !== null) admission.times.set(portions.get(partition)!.partition, Number(newestMs))
     if (summary.every(([, , rejected]) => rejected === 0n)) return
     const rejected = await this.#database.rows<[number, bigint, keyof typeof messages, string, string]>(
-      `SELECT _partition, _offset, cause, time::VARCHAR, previous_watermark::VARCHAR FROM ${rows} WHERE cause IS NOT NULL`
+      `SELECT _partition, _offset, cause, time::VARCHAR, ${PREVIOUS_WATERMARK}::VARCHAR FROM ${rows} WHERE cause IS NOT NULL`
     )
     for (const [partition, offset, cause, time, watermark] of rejected) {
       const message = messages[cause](time, watermark)
       admission.rejections.push({ portion: portions.get(partition)!, offset: Number(offset), cause, message })
     }
-    await this.#database.run(`DELETE FROM ${this.#table} USING ${STEP_TIMES} WHERE ${this.#cause} IS NOT NULL`)
+    await this.#database.run(`DELETE FROM ${this.#table} WHERE ${this.#cause} IS NOT NULL`)
   }
 }
 
