@@ -9,6 +9,9 @@ export type FixedWindowSpec = Exclude<WindowSpec, { kind: 'session' }>
 export const plus = (time: string, micros: number): string =>
   micros === 0 ? time : `(${time} + to_microseconds(${micros}))`
 
+/** Converts text to a TIMESTAMP in UTC. A direct cast would ignore a UTC offset in the text. */
+export const timestampOfText = (text: string): string => `CAST(CAST(${text} AS TIMESTAMPTZ) AS TIMESTAMP)`
+
 /** Rounds down to a multiple of `step` since 1970. The remainder of a negative number is negative, hence the second `%`. */
 const floorMicros = (micros: string, step: number): string => `(${micros} - (${micros} % ${step} + ${step}) % ${step})`
 

@@ -5,7 +5,7 @@ import { parseSelect, sqlOfExpression } from './parse.ts'
 import { tableArgument } from './topics.ts'
 import type { Expression, Query, TableFunction, TableRef } from './tree.ts'
 import { expressionsIn, mapExpressions, mapTableRefs, tableRefsIn } from './walk.ts'
-import { plus, sessionsOf, type WindowSpec, windowStarts } from './window-sql.ts'
+import { plus, sessionsOf, timestampOfText, type WindowSpec, windowStarts } from './window-sql.ts'
 
 const usages = new Map([
   ['tumble', 'tumble(table, time, size), such as tumble(bids, _timestamp, INTERVAL 1 MINUTE)'],
@@ -72,7 +72,7 @@ export async function microsOf(db: Database, interval: Expression): Promise<numb
 
 /**
  * Replaces each call of `tumble`, `hop` and `session` with a subquery that has `SELECT *` of its table, followed by
- * `window_start` and `window_end`. Rows without a time are in no window.
+ * `window_start` and `window_end`, which replace any columns with those names. Rows without a time are in no window.
  */
 export async function expandWindows(db: Database, query: Query): Promise<Query> {
   // The innermost call comes last, and a replacement may reveal a call that was an argument.
@@ -91,9 +91,14 @@ async function windowQuery(db: Database, window: WindowedTable): Promise<Query> 
   const { table, time, keys, spec } = window
   const keyNames = keys.map((_, index) => `__window_key_${index}`)
   const added = ['__window_time', ...keyNames]
-  const items = ['*', 'CAST(__argument_0 AS TIMESTAMP) AS __window_time']
+  // The type of the time is not known yet. DuckDB evaluates this condition when it plans the query.
+  const timestamp = `CASE WHEN typeof(__argument_0) IN ('VARCHAR', 'JSON') THEN ${timestampOfText('__argument_0')}
+    ELSE CAST(__argument_0 AS TIMESTAMP) END`
+  const items = ['*', `${timestamp} AS __window_time`]
   items.push(...keyNames.map((name, index) => `__argument_${index + 1} AS ${name}`))
-  const rows = `(FROM (SELECT ${items.join(', ')} FROM __table) WHERE isfinite(__window_time))`
+  // EXCLUDE would fail for a table that does not have these columns.
+  const kept = "COLUMNS(lambda __name: lower(__name) NOT IN ('window_start', 'window_end'))"
+  const rows = `(SELECT ${kept} FROM (SELECT ${items.join(', ')} FROM __table) WHERE isfinite(__window_time))`
   const windows =
     spec.kind === 'session'
       ? sessionsOf(rows, spec.gap, { time: '__window_time', keys: keyNames, start: 'window_start', end: 'window_end' })

@@ -54,6 +54,14 @@ test('a view shows an open window, and keeps its row after the window has left t
   expect(await stateRows()).toBe(0)
 })
 
+test('an event time that is text has its UTC offset applied, also when the watermark is compared with it', async () => {
+  const { step } = await start('stream', perWindow.replace('a, t,', 'a, g,'))
+  await step(5, ['a', 1, 0, '1970-01-01T02:00:01+02:00'], ['a', 1, 0, '1970-01-01T00:00:02Z'])
+  expect(await step(10)).toEqual([window(0, 2)])
+  await step(10, ['a', 1, 0, '1970-01-01T01:00:03+01:00'])
+  expect(await step(10_000)).toEqual([window(0, 2)])
+})
+
 test('a record exactly one gap after a session extends it', async () => {
   const { step } = await start(
     'stream',

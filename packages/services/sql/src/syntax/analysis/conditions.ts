@@ -1,5 +1,6 @@
 import type { Expression } from '../tree.ts'
 import { conjunctsOf } from '../walk.ts'
+import { timestampOfText } from '../window-sql.ts'
 import { microsOf } from '../windows.ts'
 import type { Analyzer } from './analyzer.ts'
 import { idsIn, readsOnly } from './ids.ts'
@@ -78,8 +79,10 @@ async function shiftedTime(analyzer: Analyzer, expression: Expression): Promise<
   return { time: asTimestamp(sql, type), offset: 0 }
 }
 
-export const asTimestamp = (sql: string, type: string): string =>
-  type === 'TIMESTAMP' ? sql : `CAST(${sql} AS TIMESTAMP)`
+export function asTimestamp(sql: string, type: string): string {
+  if (type === 'VARCHAR') return timestampOfText(sql)
+  return type === 'TIMESTAMP' ? sql : `CAST(${sql} AS TIMESTAMP)`
+}
 
 /** Filters a relation. Conditions move into joins, which find their bounds there and then keep fewer rows. */
 export function filtered(relation: Relation, conditions: readonly Condition[]): Relation {

@@ -1,0 +1,45 @@
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { DuckDatabase } from '../../src/io/duckdb.ts'
+import { parseSelect, sqlOf } from '../../src/syntax/parse.ts'
+import { expandWindows } from '../../src/syntax/windows.ts'
+
+let db: DuckDatabase
+beforeAll(async () => void (db = await DuckDatabase.open()))
+afterAll(() => db.close())
+
+const rows = async (select: string) => db.rows(await sqlOf(db, await expandWindows(db, await parseSelect(db, select))))
+const at = (time: string) => new Date(`2026-01-01T${time}Z`)
+
+describe('a window in a query that ends', () => {
+  test.each([
+    "'2026-01-01T12:30:00+02:00'",
+    `'"2026-01-01T05:00:00-05:30"'::JSON`,
+    "'2026-01-01 10:30:00'",
+    "TIMESTAMP '2026-01-01 10:30:00'",
+    "TIMESTAMP_NS '2026-01-01 10:30:00'",
+    "TIMESTAMP_S '2026-01-01 10:30:00'",
+    "TIMESTAMPTZ '2026-01-01 12:30:00+02:00'"
+  ])('reads the time %s in UTC', async (time) => {
+    const select = `SELECT window_start FROM tumble((SELECT ${time} AS t), t, INTERVAL 1 HOUR)`
+    expect(await rows(select)).toEqual([[at('10:00')]])
+  })
+
+  test('does not apply the time zone of one text to the next', async () => {
+    const times = "(SELECT unnest(['2026-01-01 19:30:00 Asia/Tokyo', '2026-01-01 10:30:00']) AS t)"
+    const select = `SELECT window_start FROM tumble(${times}, t, INTERVAL 1 HOUR)`
+    expect(await rows(select)).toEqual([[at('10:00')], [at('10:00')]])
+  })
+
+  test.each([
+    ['tumble(minutes, window_start, INTERVAL 1 HOUR)', '10:00', '11:00'],
+    ['hop(minutes, window_start, INTERVAL 1 HOUR, INTERVAL 1 HOUR)', '10:00', '11:00'],
+    ['session(minutes, window_start, INTERVAL 1 HOUR)', '10:01', '11:02']
+  ])('replaces the bounds that its table already has: %s', async (windows, start, end) => {
+    await db.run(`CREATE OR REPLACE TABLE minutes AS SELECT TIMESTAMP '2026-01-01 10:00' + to_minutes(n) AS window_start,
+      window_start + INTERVAL 1 MINUTE AS WINDOW_END, n::INTEGER AS n FROM range(1, 3) t(n)`)
+    expect(await rows(`SELECT window_start, window_end, max(n) FROM ${windows} GROUP BY ALL`)).toEqual([
+      [at(start), at(end), 2]
+    ])
+    expect(await rows(`FROM ${windows} WHERE n = 1`)).toEqual([[1, at(start), at(end)]])
+  })
+})
