@@ -45,11 +45,17 @@ interface BoundExpression {
   readonly index?: number
 }
 
-interface FilterOperator {
-  readonly type: 'LOGICAL_FILTER'
+/** An operator that handles each row on its own, so a filter above it could also be applied below it. */
+interface RowOperator {
+  readonly type: 'LOGICAL_FILTER' | 'LOGICAL_PROJECTION' | 'LOGICAL_UNNEST'
   readonly children: readonly [object]
   readonly expressions: readonly BoundExpression[]
+  /** Only for a filter. If it is not empty, it lists the columns that the filter passes on. */
+  readonly projection_map?: readonly number[]
 }
+
+const isRowOperator = (node: object): node is RowOperator =>
+  ['LOGICAL_FILTER', 'LOGICAL_PROJECTION', 'LOGICAL_UNNEST'].includes((node as RowOperator).type)
 
 const ZONED = 'TIMESTAMP WITH TIME ZONE'
 
@@ -70,51 +76,70 @@ interface Get {
 export async function scanBoundsOf(db: Database, select: string): Promise<Map<string, ScanBounds>> {
   const [row] = await db.rows<[string]>('SELECT json_serialize_plan($1::VARCHAR, optimize := true)::VARCHAR', [select])
   const bounds = new Map<string, ScanBounds>()
-  const conditions = new Map<object, readonly BoundExpression[]>()
+  const filteredTimes = new Map<object, readonly Interval[]>()
   walk(parsePlan(row![0]), (node) => {
-    const filter = node as FilterOperator
-    if (filter.type === 'LOGICAL_FILTER') conditions.set(filter.children[0], filter.expressions)
+    const times = filteredTimes.get(node) ?? all
+    if (isRowOperator(node)) {
+      const [input] = node.children
+      const own = node.type === 'LOGICAL_FILTER' ? node.expressions.map((condition) => timesOf(condition, input)) : []
+      filteredTimes.set(input, own.reduce(intersection, times))
+    }
     const get = node as Get
     const table = get.type === 'LOGICAL_GET' ? get.function_data?.table : undefined
     if (table === undefined) return
-    const times = (conditions.get(get) ?? []).map((condition) => timesOf(condition, get))
     // A common table expression may be inlined several times, with different filters.
     const { partitions = [], offsets = [], timestamps = [] } = bounds.get(table) ?? {}
     bounds.set(table, {
       partitions: [...partitions, ...intervalsOn(get, '_partition', 'INTEGER')],
       offsets: [...offsets, ...intervalsOn(get, '_offset', 'BIGINT')],
-      timestamps: [...timestamps, ...times.reduce(intersection, intervalsOn(get, '_timestamp', 'TIMESTAMP'))]
+      timestamps: [...timestamps, ...intersection(times, intervalsOn(get, '_timestamp', 'TIMESTAMP'))]
     })
   })
   return bounds
 }
 
 /**
- * A comparison with `now()` casts `_timestamp` to a time zone, so it stays in a filter above the scan. The time zone is
- * UTC, in which the cast does not change the value.
+ * A comparison with `now()` casts `_timestamp` to a time zone, so it stays in a filter above the scan, and above any
+ * computed columns. The time zone is UTC, in which the cast does not change the value.
  */
-function timesOf({ type, children = [] }: BoundExpression, get: Get): readonly Interval[] {
-  if (type === 'CONJUNCTION_OR') return children.flatMap((child) => timesOf(child, get))
-  if (type === 'CONJUNCTION_AND') return children.map((child) => timesOf(child, get)).reduce(intersection, all)
+function timesOf({ type, children = [] }: BoundExpression, input: object): readonly Interval[] {
+  if (type === 'CONJUNCTION_OR') return children.flatMap((child) => timesOf(child, input))
+  if (type === 'CONJUNCTION_AND') return children.map((child) => timesOf(child, input)).reduce(intersection, all)
   const [left, right, upper] = children
   const against = (comparison: string, operand: BoundExpression | undefined): readonly Interval[] =>
     operand?.value === undefined ? all : compared(comparison, operand.value, ZONED)
-  if (isZonedTimestamp(right, get))
+  if (isZonedTimestamp(right, input))
     return against(
       type.replace(/LESS|GREATER/, (word) => (word === 'LESS' ? 'GREATER' : 'LESS')),
       left
     )
-  if (!isZonedTimestamp(left, get)) return all
+  if (!isZonedTimestamp(left, input)) return all
   if (type !== 'COMPARE_BETWEEN') return against(type, right)
   return intersection(against('COMPARE_GREATERTHANOREQUALTO', right), against('COMPARE_LESSTHANOREQUALTO', upper))
 }
 
-function isZonedTimestamp(expression: BoundExpression | undefined, get: Get): boolean {
+function isZonedTimestamp(expression: BoundExpression | undefined, input: object): boolean {
   const [operand] =
     expression?.type === 'OPERATOR_CAST' && expression.return_type?.id === ZONED ? expression.children! : []
-  if (operand?.type !== 'BOUND_REF') return false
-  const position = get.projection_ids.length > 0 ? get.projection_ids[operand.index!] : operand.index
-  return get.names[get.column_indexes[position ?? -1]?.index ?? -1] === '_timestamp'
+  return scannedColumn(input, referenceIn(operand)) === '_timestamp'
+}
+
+const referenceIn = (expression: BoundExpression | undefined): number | undefined =>
+  expression?.type === 'BOUND_REF' ? expression.index : undefined
+
+/** Returns the table's column that a column of an operator's output is an unchanged copy of, if there is one. */
+function scannedColumn(operator: object, index: number | undefined): string | undefined {
+  if (index === undefined) return undefined
+  if (isRowOperator(operator)) {
+    const { type, children, expressions, projection_map: kept = [] } = operator
+    if (type === 'LOGICAL_PROJECTION') return scannedColumn(children[0], referenceIn(expressions[index]))
+    // Unnested values follow the columns of the input, so their indexes are out of range there.
+    return scannedColumn(children[0], kept.length > 0 ? kept[index] : index)
+  }
+  const get = operator as Get
+  if (get.type !== 'LOGICAL_GET') return undefined
+  const position = get.projection_ids.length > 0 ? get.projection_ids[index] : index
+  return get.names[get.column_indexes[position ?? -1]?.index ?? -1]
 }
 
 /** A plan with a NaN or an infinite constant is not valid JSON. */
